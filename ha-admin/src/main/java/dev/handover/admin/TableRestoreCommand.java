@@ -167,9 +167,12 @@ final class TableRestoreCommand {
                                     + ".");
             output.say("  " + change.firstEpoch().explanation());
         }
-        output.say("These states are written into the database, for disposable instances. In shared state, all HTTP"
-                + " sessions, cache entries and held locks are removed. Counters go back, and outboxes send again what"
-                + " was pending then. Schedules, pauses and the wanted version "
+        output.say((restore.groups().isEmpty()
+                        ? ""
+                        : "These states are written into the database, for disposable instances. In shared state, all HTTP"
+                                + " sessions, cache entries and held locks are removed. Counters go back, and outboxes send again what"
+                                + " was pending then. ")
+                + "Schedules, pauses and the wanted version "
                 + restore.recordsOf()
                         .map(time -> "come from the backup of " + time + ".")
                         .orElse(
@@ -203,6 +206,9 @@ final class TableRestoreCommand {
     }
 
     private static String done(List<GroupChange> changes, String keptIn, RestoreLines lines) {
+        if (changes.isEmpty()) {
+            return "Done. Start the instances.";
+        }
         return "Done. Raise each counter whose numbers must be unique, with "
                 + lines.line("counter set COUNTER HIGHEST_USED", Map.of())
                 + ". Then start the instances. If their archive still replaces the table, first set"

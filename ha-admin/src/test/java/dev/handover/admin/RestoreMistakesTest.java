@@ -9,6 +9,8 @@ import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStores;
 import dev.handover.archive.internal.cluster.BackupNotes;
+import dev.handover.archive.internal.cluster.ClusterFolder;
+import dev.handover.jobs.Jobs;
 import dev.handover.netty.NettyTransport;
 import dev.handover.ops.OpsModel;
 import dev.handover.replication.HaNode;
@@ -17,11 +19,16 @@ import dev.handover.shared.SharedState;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.Comparator;
+import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -93,6 +100,84 @@ class RestoreMistakesTest {
         Ran ran = Ran.command("yes\n", new PageCommand("", line.group(1)).words());
         assertThat(ran.code()).as(ran.err()).isEqualTo(Admin.OK);
         return ran;
+    }
+
+    private HaNode startJob(String url, String archive, AtomicInteger runs) throws Exception {
+        HaNode node = start(url, archive);
+        Jobs.recurring(node, "billing").fixedDelay(Duration.ofDays(1)).execute(run -> runs.incrementAndGet());
+        Await.until("the job has run", () -> jobs(url).contains("succeeded"));
+        return node;
+    }
+
+    private static String jobs(String url) {
+        return Ran.command("", "job", "list", "--database", url).out();
+    }
+
+    /** Runs a job once, and pauses it. */
+    private void runJob(String url, String archive) throws Exception {
+        try (HaNode node = startJob(url, archive, new AtomicInteger())) {
+            Await.until(
+                    "the pause",
+                    () -> Ran.command("", "job", "pause", "billing", "--database", url)
+                                    .code()
+                            == 0);
+            Await.get(node.records().compareAndSet("last", -1, new byte[1]));
+            ClusterFolder folder = new ClusterFolder(ArchiveStores.open(place(archive)), ArchiveKeys.of(KEY));
+            Await.until("the records are archived", () -> folder.read(warning -> {}).backups().stream()
+                    .anyMatch(backup -> backup.records().containsKey("last")));
+        }
+    }
+
+    private Ran recover(String archive, String url, String cluster) throws Exception {
+        return admin("recover --archive " + place(archive), "--database", url, "--cluster", cluster);
+    }
+
+    @Test
+    void shouldRecoverTheRecordsOfAClusterWithOnlyJobs() throws Exception {
+        String production = newDatabase();
+        runJob(production, "production");
+        runJob(newDatabase(), "staging");
+        RecoveryContract.assertRefused(recover("staging", production, "shop"), "is not that of this database's");
+
+        String empty = newDatabase();
+        assertThat(follow(recover("production", empty, "shpo")).err()).contains("come from the backup");
+        RecoveryContract.assertRefused(recover("production", empty, "shop"), "no recovery is needed");
+
+        AtomicInteger runs = new AtomicInteger();
+        startJob(empty, "production", runs).close();
+        assertThat(jobs(empty)).contains("paused");
+        assertThat(runs).hasValue(0);
+    }
+
+    @Test
+    void shouldReportADamagedOrMissingCopyOfTheRecords() throws Exception {
+        run(newDatabase(), "production", "3");
+        String verify = "archive verify --store " + place("production");
+        assertThat(admin(verify).code()).isEqualTo(Admin.OK);
+        Path folder = directory.resolve("production/_cluster");
+        List<Path> copies;
+        try (Stream<Path> files = Files.walk(folder.resolve("records"))) {
+            copies = files.filter(Files::isRegularFile)
+                    .sorted(Comparator.reverseOrder())
+                    .toList();
+        }
+
+        byte[] content = Files.readAllBytes(copies.get(0));
+        content[content.length / 2] ^= 1;
+        Files.write(copies.get(0), content);
+        assertProblem(admin(verify), "DAMAGED _cluster/records/");
+        assertThat(admin(verify, "--json").json()).containsKeys("groups", "records");
+        for (Path copy : copies) {
+            Files.delete(copy);
+            assertProblem(admin(verify), "MISSING _cluster/records/");
+        }
+        AdminCluster.delete(folder);
+        assertThat(admin(verify).err()).contains("has no copy of the records");
+    }
+
+    private static void assertProblem(Ran ran, String text) {
+        assertThat(ran.out()).contains(text);
+        assertThat(ran.code()).isEqualTo(4);
     }
 
     @Test

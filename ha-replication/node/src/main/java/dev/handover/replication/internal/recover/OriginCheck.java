@@ -1,8 +1,6 @@
 package dev.handover.replication.internal.recover;
 
 import dev.handover.GroupId;
-import dev.handover.archive.ArchiveSettings;
-import dev.handover.archive.ArchivedState;
 import dev.handover.archive.RestoreHistory;
 import dev.handover.archive.internal.cluster.ClusterBackup;
 import dev.handover.archive.internal.cluster.ClusterFolder;
@@ -43,8 +41,7 @@ final class OriginCheck {
         this.sources = sources;
         this.request = request;
         stored = sources.storedHistory();
-        ArchiveSettings archive = sources.wanted.archive();
-        ClusterFolder folder = new ClusterFolder(ArchivedState.timeLimited(archive.store()), archive.keys());
+        ClusterFolder folder = sources.folder();
         content = folder.read(reason -> remarks.accept("Warning: a backup of the records is left out: " + reason));
         owners = folder.owners();
     }
@@ -67,7 +64,7 @@ final class OriginCheck {
         if (!shared.isEmpty()) { // an earlier release has written the database or the archive
             return own(ownerOf(shared, content.backups()).orElse(null));
         }
-        boolean hasState = hasState();
+        boolean hasState = stored != null || hasState();
         ClusterBackup backup = chosen();
         ClusterHistory history = backup == null ? null : backup.history();
         String name = sources.store.cluster();
@@ -83,13 +80,10 @@ final class OriginCheck {
 
     /** Returns whether the tool has given the cluster its id, and the cluster before has not continued elsewhere. */
     private boolean isJustRecovered(ClusterHistory history) throws IOException {
-        List<UUID> former = history.former();
-        Instant last = former.isEmpty() ? null : content.times().get(former.get(former.size() - 1));
         List<RestoreEntry> restores = history.restores();
-        return last != null
-                && !last.isAfter(history.founded())
+        return content.endsBefore(history)
                 && !restores.isEmpty()
-                && sources.isUnused(restores.get(restores.size() - 1));
+                && (sources.archivedGroups().isEmpty() || sources.isUnused(restores.get(restores.size() - 1)));
     }
 
     /** A later id counts if the database is from an old dump. */
@@ -211,16 +205,16 @@ final class OriginCheck {
                     .max(Comparator.comparingLong(RestoreHistory::epoch))
                     .ifPresent(history -> lineages.add(history.lineage().toString()));
         }
-        return lineages.toString();
+        return lineages.length() == 0 ? backup.history().id().toString() : lineages.toString();
     }
 
-    private static String described(ClusterHistory history) {
+    static String described(ClusterHistory history) {
         return "cluster '" + history.name() + "' that began on "
                 + history.founded().truncatedTo(ChronoUnit.SECONDS)
                 + (history.database().name().isEmpty() ? "" : " in the database " + history.database());
     }
 
-    private RefusalException otherArchive(@Nullable ClusterHistory archived) {
+    private RefusalException otherArchive(@Nullable ClusterHistory archived) throws IOException {
         return new RefusalException(
                 "the archive " + sources.wanted.archive().store().location() + " is not that of this database's "
                         + (stored == null ? "cluster" : described(stored))
@@ -228,20 +222,26 @@ final class OriginCheck {
                                 ? ": they have no history in common"
                                 : ". It belongs to the " + described(archived))
                         + ". Check the archive and --database" + UNCHANGED,
-                List.of(new Offer(
-                        "Only to replace this database's state by the other cluster's, as for a test environment",
-                        Map.of(RestoreRequest.COPY, ""),
-                        true)));
+                sources.archivedGroups().isEmpty()
+                        ? List.of()
+                        : List.of(new Offer(
+                                "Only to replace this database's state by the other cluster's, as for a test environment",
+                                Map.of(RestoreRequest.COPY, ""),
+                                true)));
     }
 
-    private RefusalException otherName(@Nullable ClusterHistory archived) {
+    private RefusalException otherName(@Nullable ClusterHistory archived) throws IOException {
         String name = sources.store.cluster();
         List<Offer> offers = new ArrayList<>();
         for (String other : archived == null ? request.clusters() : List.of(archived.name())) {
             offers.add(new Offer("For cluster '" + other + "'", Map.of("--cluster", other), false));
         }
-        offers.add(new Offer(
-                "Only to begin a new cluster '" + name + "' with this state", Map.of(RestoreRequest.COPY, ""), false));
+        if (!sources.archivedGroups().isEmpty()) {
+            offers.add(new Offer(
+                    "Only to begin a new cluster '" + name + "' with this state",
+                    Map.of(RestoreRequest.COPY, ""),
+                    false));
+        }
         return new RefusalException(
                 "the database has no state of a cluster '" + name + "'"
                         + (archived == null

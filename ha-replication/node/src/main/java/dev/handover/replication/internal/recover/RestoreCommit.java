@@ -77,7 +77,7 @@ final class RestoreCommit {
 
     /** Makes all changes, or none. */
     void commit() throws IOException {
-        sources.checkNothingRuns(groups);
+        sources.checkNothingRuns(groups.isEmpty() ? sources.answer(sources.store.groups()) : groups);
         List<StoreTable.Write> all = List.copyOf(writes.values());
         boolean isStored;
         try {

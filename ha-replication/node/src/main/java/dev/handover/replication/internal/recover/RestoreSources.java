@@ -7,6 +7,7 @@ import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.ArchivedState;
 import dev.handover.archive.RestoreHistory;
 import dev.handover.archive.internal.cluster.Answers;
+import dev.handover.archive.internal.cluster.ClusterFolder;
 import dev.handover.archive.internal.cluster.ClusterHistory;
 import dev.handover.archive.internal.cluster.RestoreEntry;
 import dev.handover.archive.internal.database.DatabaseArchiveStore;
@@ -50,6 +51,12 @@ final class RestoreSources {
     boolean isInTable() {
         ArchiveStore archive = wanted.archive().store();
         return archive instanceof DatabaseArchiveStore || archive instanceof ReplacedStates;
+    }
+
+    ClusterFolder folder() {
+        return new ClusterFolder(
+                ArchivedState.timeLimited(wanted.archive().store()),
+                wanted.archive().keys());
     }
 
     List<GroupId> archivedGroups() throws IOException {

@@ -59,6 +59,7 @@ final class RestoreSteps {
         List<Offer> offers = new ArrayList<>();
         NavigableSet<Instant> possible = new TreeSet<>();
         Set<UUID> unknown = new TreeSet<>(wanted.lineages());
+        unknown.removeIf(id -> origin.owners().getOrDefault(id, Set.of()).contains(id)); // names a cluster
         for (GroupId group : groups) {
             sources.histories(group).forEach(history -> unknown.remove(history.lineage()));
             try {

@@ -87,13 +87,17 @@ public final class TableRestore {
         wanted = sources.wanted;
         GroupId only = request.only();
         Set<GroupId> groups = new TreeSet<>(only == null ? sources.archivedGroups() : List.of(only));
-        if (groups.isEmpty()) {
+        if (groups.isEmpty() && !sources.folder().hasBackup()) {
             throw new RefusalException(
                     wanted.archive().store() instanceof ReplacedStates
                             ? "the database has no state that a restore of cluster '" + sources.store.cluster()
                                     + "' has replaced; its clusters are " + request.clusters()
                             : "nothing is archived in "
                                     + wanted.archive().store().location() + "; check the directory or prefix");
+        } else if (groups.isEmpty() && (!request.onlyLost() || request.isCopy())) {
+            throw new RefusalException(
+                    "the archive has only records, which neither go back in time nor to another"
+                            + " cluster. If the database has lost them, use 'ha-admin recover' without --copy. Nothing was changed");
         } else if (only == null) {
             groups.addAll(sources.answer(sources.store.groups()));
         }
@@ -163,7 +167,11 @@ public final class TableRestore {
     }
 
     private void checkHasEffect() throws IOException {
-        if (steps.isEmpty() && (lostRecords.isEmpty() || !request.onlyLost())) {
+        if (sources.archivedGroups().isEmpty() && request.onlyLost() && origin.backup() == null) {
+            throw new RefusalException("no copy of the records can be read. Check --archive-keys, and run"
+                    + " 'ha-admin archive verify'. Nothing was changed");
+        }
+        if (steps.isEmpty() && (!hasLostRecords() || !request.onlyLost())) {
             throw new RefusalException(
                     request.onlyLost()
                             ? "no recovery is needed. Start an instance. 'archive restore' has earlier states"
@@ -179,6 +187,11 @@ public final class TableRestore {
             throw new RefusalException("no group had a state at " + wanted.time()
                     + "; 'archive list' shows the times that can be restored. Nothing was changed");
         }
+    }
+
+    /** The identity counts, because instances without state make no backup until they have it again. */
+    private boolean hasLostRecords() throws IOException {
+        return !lostRecords.isEmpty() || origin.backup() != null && sources.storedHistory() == null;
     }
 
     public List<GroupChange> groups() throws IOException {
