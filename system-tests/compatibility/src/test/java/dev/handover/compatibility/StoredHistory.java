@@ -163,7 +163,7 @@ final class StoredHistory implements AutoCloseable {
             Await.until("the drill is recorded", () -> history.records().size() > 1);
             history.write(half, WRITTEN);
             history.awaitArchived();
-            try (Stream<Path> archived = Files.walk(directory.resolve("archive"))) {
+            try (Stream<Path> archived = Files.walk(directory.resolve("archive/" + GROUP))) {
                 if (archived.noneMatch(file -> file.getParent().endsWith("snapshot"))) {
                     throw new IllegalStateException("the archive has no snapshot: write more before it begins");
                 }
