@@ -43,6 +43,9 @@ final class AdminCluster implements AutoCloseable {
     /** The name of the cluster in a database. */
     static final String NAME = "shop";
 
+    /** Whether the groups fail at an empty command. */
+    volatile boolean failsOnEmpty;
+
     private final Path directory;
     private final List<GroupId> groups;
     private final Map<String, HaNode> nodes = new TreeMap<>();
@@ -102,7 +105,7 @@ final class AdminCluster implements AutoCloseable {
         return (planned ? directory.resolve("it's $HOME | `data` *") : directory).resolve(node);
     }
 
-    private Path archive() {
+    Path archive() {
         return directory.resolve(planned ? "it's the backup" : "archive");
     }
 
@@ -137,7 +140,7 @@ final class AdminCluster implements AutoCloseable {
                     node.leadership("nightly"); // a group without commands
                 }
             }
-            groups.forEach(group -> node.join(group, counter()));
+            groups.forEach(group -> node.join(group, failing(counter())));
         }
     }
 
@@ -154,6 +157,15 @@ final class AdminCluster implements AutoCloseable {
                     .withKeys(planned ? ArchiveKeys.of(KEY) : ArchiveKeys.none()));
         }
         return builder;
+    }
+
+    private StateMachine failing(StateMachine machine) {
+        return command -> {
+            if (failsOnEmpty && command.payload().length == 0) {
+                throw new IllegalStateException("the command is empty");
+            }
+            return machine.apply(command);
+        };
     }
 
     /** Returns a state machine that answers each command with its number. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.TestEnvironment;
 import dev.handover.Tier;
 import dev.handover.leadership.Leadership;
 import dev.handover.replication.HaNode;
@@ -14,9 +15,16 @@ import dev.handover.replication.storage.StoppedVoter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The recoveries in simulated time. */
 @Simulated
@@ -116,6 +124,140 @@ class RecoverTest extends RecoveryContract {
             assertThat(ran.err()).doesNotContain("billing");
             hosts.start("a");
             assertThat(awaitToken(hosts.node("a"))).isGreaterThan(before);
+        }
+    }
+
+    /** Returns the command for all directories and the archive. */
+    private List<String> recoverAll(AdminCluster hosts) throws Exception {
+        List<String> command = command("recover");
+        command.addAll(List.of("b=" + hosts.data("b"), "c=" + hosts.data("c"), "--nodes", "a,b,c", "--yes"));
+        command.addAll(List.of("--archive", "file:" + hosts.archive()));
+        return command;
+    }
+
+    private static void awaitBackup() throws InterruptedException {
+        TestEnvironment.current().sleep(TimeUnit.SECONDS.toNanos(25));
+    }
+
+    private static void decide(HaNode node) throws Exception {
+        Await.get(node.records().compareAndSet("decision", -1, new byte[1]));
+        awaitBackup();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldKeepDecisionsThroughTheLossOfTheStore(Kind store) throws Exception {
+        try (AdminCluster hosts = started(store, true)) {
+            hosts.failsOnEmpty = true;
+            hosts.node("a").log(GroupId.of("g")).orElseThrow().submit(new byte[0]);
+            Matcher index = Pattern.compile("--index (\\d+)").matcher(awaitMessage("--index", "a"));
+            assertThat(index.find()).isTrue();
+            awaitBackup();
+            Ran skip = Ran.command(
+                    "g\n",
+                    "log skip --group g --node-cluster shop --index " + index.group(1),
+                    options(store).toArray(String[]::new));
+            assertThat(skip.code()).as(skip.err()).isZero();
+            hosts.stop();
+            hosts.failsOnEmpty = false;
+            hosts.start("a", "b", "c");
+            hosts.count(2);
+            decide(hosts.node("a"));
+
+            for (int count = 3; count <= 4; count++) {
+                hosts.stop();
+                loseStore();
+                if (count == 4) { // the disks are lost, too, and an election begins on the new ones
+                    for (String node : ALL) {
+                        hosts.takeDisk(node);
+                    }
+                    hosts.start("a", "b", "c");
+                    hosts.running().forEach(node -> node.leadership("billing"));
+                    awaitBackup();
+                    hosts.stop();
+                }
+                assertDone(List.of(type("", recoverAll(hosts))));
+                assertThat(type("", recoverAll(hosts)).out()).contains("done already");
+                hosts.start("a", "b", "c");
+                hosts.count(count);
+                assertThat(Await.get(hosts.node("a").records().read("decision")))
+                        .isPresent();
+                awaitBackup();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldRecoverTheRecordsOfElectionsThatHaveRunOnTheLostStore(Kind store) throws Exception {
+        try (AdminCluster hosts = started(store, true, List.of())) {
+            awaitToken(hosts.node("a"));
+            decide(hosts.node("a"));
+            hosts.stop();
+            loseStore();
+            hosts.start("a", "b", "c");
+            hosts.node("a").leadership("billing");
+            awaitBackup();
+            hosts.stop();
+
+            assertDone(List.of(type("", recoverAll(hosts))));
+            hosts.start("a", "b", "c");
+            awaitToken(hosts.node("a"));
+            assertThat(Await.get(hosts.node("a").records().read("decision"))).isPresent();
+        }
+    }
+
+    @Test
+    void shouldRefuseTheArchiveOfAClusterThatWasRecoveredFromThisOne() throws Exception {
+        try (AdminCluster hosts = started(Kind.VOTERS, true)) {
+            awaitBackup();
+            hosts.stop();
+            Map<String, Path> production = new TreeMap<>();
+            for (String node : ALL) {
+                production.put(node, hosts.takeDisk(node));
+            }
+            assertDone(List.of(type("", recoverAll(hosts))));
+            AdminCluster.delete(hosts.archive());
+            hosts.withArchive(true).start("a", "b", "c");
+            hosts.count(2);
+            awaitBackup();
+            hosts.stop();
+            for (String node : ALL) {
+                hosts.putDisk(node, production.get(node));
+            }
+
+            Ran refused = type("", recoverAll(hosts));
+            assertRefused(refused, "the archive is not that of this cluster");
+            Matcher lineage = Pattern.compile("--lineage ([0-9a-f-]+)").matcher(refused.err());
+            assertThat(lineage.find()).isTrue();
+            assertDone(List.of(type("", recoverAll(hosts), "--lineage", lineage.group(1))));
+        }
+    }
+
+    @Test
+    void shouldRefuseAMistypedCluster() throws Exception {
+        try (AdminCluster hosts = started(Kind.DATABASE, true)) {
+            awaitBackup();
+            hosts.stop();
+
+            assertRefused(type("", recoverAll(hosts), "--cluster", "shpo"), "cluster 'shop'");
+            hosts.start("a", "b", "c");
+            hosts.count(2);
+        }
+    }
+
+    @Test
+    void shouldNameTheRecordsThatARolledBackStoreKeeps() throws Exception {
+        try (AdminCluster hosts = started(Kind.VOTERS, true)) {
+            awaitBackup();
+            hosts.stop("a");
+            hosts.count(2);
+            decide(hosts.node("b"));
+            hosts.stop();
+
+            Ran ran = type("yes\n", command("recover"), "--lost", "b,c");
+            assertDone(List.of(ran));
+            assertThat(ran.err()).contains("the store keeps its records", "decision");
         }
     }
 

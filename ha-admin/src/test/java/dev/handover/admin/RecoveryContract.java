@@ -57,7 +57,11 @@ abstract class RecoveryContract {
     }
 
     AdminCluster started(Kind store, boolean archived) throws Exception {
-        cluster = new AdminCluster(directory(), GROUP.value())
+        return started(store, archived, List.of(GROUP.value()));
+    }
+
+    AdminCluster started(Kind store, boolean archived, List<String> groups) throws Exception {
+        cluster = new AdminCluster(directory(), groups.toArray(String[]::new))
                 .withArchive(archived)
                 .with(builder -> builder.cluster(AdminCluster.NAME));
         if (store == Kind.ZOOKEEPER) {

@@ -114,7 +114,7 @@ public final class ClusterRecovery {
         session.running.checkLeaders(groups, session.hosts.surveys().keySet());
         Planner planner = new Planner(session, choices, store, settings.service() == null && !files.canDecide());
         plans = planner.plan(groups);
-        if (plans.stream().allMatch(plan -> plan.action() == Action.KEEP)) {
+        if (!planner.records().isLost() && plans.stream().allMatch(plan -> plan.action() == Action.KEEP)) {
             return nothingToDo();
         }
         explain(session, planner);
@@ -163,6 +163,9 @@ public final class ClusterRecovery {
         plans.stream()
                 .filter(plan -> plan.action() != Action.KEEP)
                 .forEach(plan -> operator.say(plan.outcome().text()));
+        if (planner.records().isLost()) {
+            operator.say(planner.records().source());
+        }
         planner.warnings().forEach(warning -> operator.say("Warning: " + warning + "."));
         session.running
                 .silent()
@@ -183,16 +186,14 @@ public final class ClusterRecovery {
         long generation =
                 Succession.nextGeneration(Math.max(files.generation(), highestGeneration()), environment.now());
         Map<GroupId, Copy> sources = sources(session, planner);
-        Map<GroupId, Configuration> next = new TreeMap<>();
-        List<Item> adopted = new ArrayList<>();
+        Map<GroupId, Item> adopted = new TreeMap<>();
         for (GroupPlan plan : plans) {
             Copy source = sources.get(plan.group());
             if (source != null) {
                 long epoch = planner.firstEpoch(plan, Math.max(plan.knownEpoch(), source.highestEpoch()))
                         .epoch();
                 UUID lineage = Succession.after(plan.source().lineage(), generation, environment.randomUuid());
-                next.put(plan.group(), configuration(plan, source, lineage, epoch));
-                adopted.add(new Item(source.owner().node(), plan.group(), lineage, epoch));
+                adopted.put(plan.group(), new Item(source.owner().node(), plan.group(), lineage, epoch));
             }
         }
         if (store instanceof MemoryStore) {
@@ -203,9 +204,12 @@ public final class ClusterRecovery {
                     Succession.RECORD,
                     ("format=1\nat=" + environment.now() + "\n").getBytes(StandardCharsets.US_ASCII));
         }
-        session.hosts.order(Step.ADOPT, adopted, List.of(), "");
+        if (planner.records().isLost()) {
+            planner.records().restore();
+        }
+        session.hosts.order(Step.ADOPT, List.copyOf(adopted.values()), List.of(), "");
         for (GroupPlan plan : plans) {
-            write(store, planner, plan, next.get(plan.group()), sources.get(plan.group()));
+            write(store, planner, plan, adopted.get(plan.group()), sources.get(plan.group()));
         }
         if (store instanceof MemoryStore registers) {
             session.foundVoters(registers, family(files), generation);
@@ -282,7 +286,7 @@ public final class ClusterRecovery {
                         .orElse(surveys.firstKey());
     }
 
-    private Configuration configuration(GroupPlan plan, Copy source, UUID lineage, long epoch) {
+    private Configuration configuration(GroupPlan plan, Copy source, UUID lineage, long epoch, boolean hasSkips) {
         Configuration base = plan.stored().configuration();
         boolean isKnown = base != null && Succession.isRelated(base.lineage(), lineage);
         int level = base != null && isKnown
@@ -296,23 +300,22 @@ public final class ClusterRecovery {
                 source.owner(),
                 List.of(source.owner()),
                 base == null ? 1 : base.minInSync(),
-                FeatureLevels.combine(level, source.featureLevel()),
+                FeatureLevels.combine(
+                        hasSkips ? FeatureLevels.withSkippedEntries(level) : level, source.featureLevel()),
                 environment.randomUuid(),
                 Configuration.FORCED_RECOVERY + ": from " + plan.source().place() + "; " + plan.loss(),
                 base == null ? 0 : base.leaseNanos(),
                 removed);
     }
 
-    private static void write(
-            ConfigurationStore store,
-            Planner planner,
-            GroupPlan plan,
-            @Nullable Configuration next,
-            @Nullable Copy source)
+    private void write(
+            ConfigurationStore store, Planner planner, GroupPlan plan, @Nullable Item adopted, @Nullable Copy source)
             throws IOException, RecoveryRefusedException {
         GroupRenewal renewal = new GroupRenewal(store, plan.group(), RecoverySettings.TIMEOUT);
         int version = plan.stored().version();
-        if (next != null && source != null) {
+        if (adopted != null && source != null) {
+            boolean hasSkips = planner.records().restoreSkips(plan);
+            Configuration next = configuration(plan, source, adopted.lineage(), adopted.epoch(), hasSkips);
             renewal.begin(version, next, plan.stored().refusesBoot(source));
         } else if (plan.action() == Action.BEGIN_EMPTY) {
             renewal.beginEmpty(

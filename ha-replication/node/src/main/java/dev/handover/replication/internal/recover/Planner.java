@@ -3,6 +3,8 @@ package dev.handover.replication.internal.recover;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.archive.ArchiveStore;
+import dev.handover.archive.ArchivedState;
+import dev.handover.archive.internal.cluster.ClusterFolder;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Profile;
 import dev.handover.coordination.ConfigurationStore;
@@ -26,6 +28,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +42,7 @@ final class Planner {
     private final SortedMap<GroupId, StoredGroup> stored = new TreeMap<>();
     private final Map<GroupId, List<Copy>> copies = new TreeMap<>();
     private final Set<String> warnings = new TreeSet<>();
+    private final ArchivedRecords records;
     private String archive;
     private String otherSite;
     /** The ids of the second site's nodes, if only the archive knows of it. */
@@ -52,6 +56,7 @@ final class Planner {
         this.choices = choices;
         this.store = store;
         this.storeIsOld = storeIsOld || choices.rolledBack();
+        records = new ArchivedRecords(session.settings.environment(), store, warnings);
         archive = choices.archive();
         otherSite = choices.otherSite();
     }
@@ -59,6 +64,10 @@ final class Planner {
     /** Returns the place of the archive that was compared. */
     String archive() {
         return archive;
+    }
+
+    ArchivedRecords records() {
+        return records;
     }
 
     /** Returns what the operator should know before the question. */
@@ -78,13 +87,22 @@ final class Planner {
         readProfiles();
         readArchive();
         stored.values().removeIf(this::isLeftAlone);
-        if (stored.isEmpty()) {
+        storeIsOld |= stored.values().stream().anyMatch(group -> group.isOlderThan(copiesOf(group)));
+        // A site that has only followed has no identity, although its store is intact.
+        if (known.stream().map(StoredGroup::configuration).noneMatch(now -> now != null && now.followsOtherSite())) {
+            records.compare(storeIsOld);
+        }
+        storeIsOld |= records.isLost();
+        if (stored.isEmpty() && !records.isLost()) {
             throw new RefusalException("no group with data directories was found there, in "
                     + store.description().name()
                     + " or in an archive. Check the directories and options, or add --archive. With a second site,"
                     + " take over there. " + RecoverLine.DISPOSABLE);
         }
-        storeIsOld |= stored.values().stream().anyMatch(group -> group.isOlderThan(copiesOf(group)));
+        if (known.isEmpty() && session.settings.service() != null) {
+            warnings.add(store.description().name()
+                    + " has no group of this cluster. Unless its data is lost, check its address and --cluster");
+        }
         List<StoredGroup> broken =
                 stored.values().stream().filter(group -> !canContinue(group)).toList();
         // New voters cannot vouch for a configuration of the old ones.
@@ -164,12 +182,21 @@ final class Planner {
         try (ArchiveStore opened = session.operator.archive(archive)) {
             ArchivedCopies archived = new ArchivedCopies(
                     session.settings.environment(), opened, session.operator.keys(), choices.lineages());
-            for (GroupId group : archived.groups()) {
+            List<GroupId> groups = archived.groups();
+            List<UUID> known = knownLineages(groups);
+            List<UUID> found = new ArrayList<>();
+            for (GroupId group : groups) {
                 Copy copy = isLeftOut(stored(group)) ? null : archived.newest(stored(group));
                 if (copy != null) {
                     add(copy);
+                    found.add(copy.lineage());
                 }
             }
+            records.read(
+                    new ClusterFolder(ArchivedState.timeLimited(opened), session.operator.keys()),
+                    known,
+                    found,
+                    choices.lineages());
             archivedSite = archived.otherSite();
         } catch (RefusalException e) {
             throw e;
@@ -179,6 +206,23 @@ final class Planner {
                             + " --archive-keys), or add --archive none to recover without it",
                     e);
         }
+    }
+
+    /** Leaves out what nodes begin on a lost store, too: empty logs, and elections, which note no commits (E1). */
+    private List<UUID> knownLineages(List<GroupId> archived) {
+        List<UUID> lineages = new ArrayList<>();
+        for (StoredGroup group : stored.values()) {
+            Configuration now = group.configuration();
+            boolean isElection = now != null
+                    && (ElectionIds.isLeased(now) || group.committed() == null && !archived.contains(group.group()));
+            if (isElection || isLeftOut(group)) {
+                continue;
+            } else if (now != null) {
+                lineages.add(now.lineage());
+            }
+            copiesOf(group).stream().filter(copy -> copy.lastIndex() > 0).forEach(copy -> lineages.add(copy.lineage()));
+        }
+        return lineages;
     }
 
     private static boolean isLeftOut(StoredGroup group) {

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Chooses the records of a restored cluster (D10). They do not go back in time with the groups. Blocks. */
 final class RecordRecovery {
-    private static final String REMOVED = "forgotten:";
+    static final String REMOVED = "forgotten:";
     private static final Pattern REMOVED_EPOCH = Pattern.compile("(?m)^epoch=([0-9]{1,18})$");
-    private static final String SKIPPED = "skipped:";
+    static final String SKIPPED = "skipped:";
 
     private final RestoreSources sources;
     private final ArchiveOrigin origin;
@@ -108,7 +108,7 @@ final class RecordRecovery {
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
-    private static List<String> skips(String record) {
+    static List<String> skips(String record) {
         return record.lines().filter(line -> line.matches("[0-9]+@[0-9]+")).toList();
     }
 
@@ -118,7 +118,7 @@ final class RecordRecovery {
         return value == null ? "" : text(value.content());
     }
 
-    private static String text(byte @Nullable [] content) {
+    static String text(byte @Nullable [] content) {
         return content == null ? "" : new String(content, StandardCharsets.US_ASCII);
     }
 }
