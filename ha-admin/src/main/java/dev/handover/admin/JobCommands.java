@@ -35,7 +35,10 @@ final class JobCommands {
         if (verb.equals("list")) {
             output.print("jobs", jobs.stream().map(JobCommands::describe).toList());
             if (jobs.isEmpty()) {
-                output.say("no job is stored there" + Store.clusters(store));
+                output.say("no job is stored there"
+                        + (Store.answer(store.groups(), store).isEmpty()
+                                ? Store.clusters(store)
+                                : ". Only scheduled jobs are listed; 'status' shows the elections of this cluster"));
             }
             return ExitCode.DONE;
         }

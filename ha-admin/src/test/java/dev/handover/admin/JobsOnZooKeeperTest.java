@@ -65,6 +65,9 @@ class JobsOnZooKeeperTest extends JobsContract {
 
         assertThat(admin("job list").err()).contains("--cluster is missing", "[shop, team/orders]");
         assertThat(admin("job list --cluster shoq").err()).contains("no job is stored there", "[shop, team/orders]");
+        assertThat(admin("job list --cluster shop").err())
+                .contains("'status' shows the elections")
+                .doesNotContain("--cluster");
     }
 
     @Test
