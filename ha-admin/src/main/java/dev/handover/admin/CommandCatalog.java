@@ -402,6 +402,7 @@ final class CommandCatalog {
                             List.of(
                                     word("COUNTER", "name of the counter"),
                                     word("VALUE", "the highest number that was used"),
+                                    CommandOption.flag("--force", "also creates or lowers the counter"),
                                     of("--group", NAME, "group of the shared state; default: shared"),
                                     BY),
                             CLUSTER)),

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class TableRestoreCommand {
     private static final GroupId SHARED = GroupId.of("shared");
     private static final int MILLIS_DIGITS = 13;
+    private static final int MOST_NAMED = 20;
 
     private final Arguments arguments;
     private final Output output;
@@ -65,6 +66,9 @@ final class TableRestoreCommand {
             announce(restore, store.cluster());
             if (archive instanceof ReplacedStates) {
                 output.say("All writes since the restore are discarded. The figures do not count them.");
+            } else if (!lines.isRecovery() && restore.leavesPresentHistory()) {
+                output.say("That state is from another history than the present one, whose writes are all discarded."
+                        + " The figures may not count them.");
             }
             if (changes) {
                 confirm(only);
@@ -99,7 +103,12 @@ final class TableRestoreCommand {
         Database database = new Database(arguments);
         try (DatabaseStore store = database.store(false);
                 ArchiveStore table = database.archiveToWrite()) {
-            TableRestore.amend(store, table, group, new CounterAmendment(counter, value, group.equals(SHARED)));
+            TableRestore.amend(
+                    store,
+                    table,
+                    group,
+                    new CounterAmendment(
+                            counter, value, group.equals(SHARED), present -> checkRaise(present, counter, value)));
             new Operator(arguments).record(store, "counter set", output);
         } catch (RefusalException e) {
             throw new RefusedException(String.valueOf(e.getMessage()));
@@ -109,6 +118,26 @@ final class TableRestoreCommand {
                 .with("counter", counter)
                 .with("value", value));
         return ExitCode.DONE;
+    }
+
+    /** A new counter or a lower value is usually a typing error, after which numbers would repeat. */
+    private void checkRaise(Map<String, Long> counters, String counter, long value) {
+        Long present = counters.get(counter);
+        if (arguments.has("--force")) {
+            return;
+        } else if (present == null) {
+            throw new IllegalArgumentException("the restored state has no counter " + Escapes.name(counter) + ", but "
+                    + counters.keySet().stream()
+                            .limit(MOST_NAMED)
+                            .map(Escapes::name)
+                            .toList()
+                    + (counters.size() > MOST_NAMED ? " and more" : "")
+                    + ". Check the name, or add --force to create it. Nothing was changed");
+        } else if (present > value) {
+            throw new IllegalArgumentException(
+                    "counter " + Escapes.name(counter) + " may be at " + present + " already, so " + value
+                            + " could repeat numbers. Check the value, or add --force. Nothing was changed");
+        }
     }
 
     private void checkOptions(boolean onlyLost) {

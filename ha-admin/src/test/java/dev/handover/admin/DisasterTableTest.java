@@ -34,6 +34,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Properties;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -110,6 +111,7 @@ class DisasterTableTest {
         SharedState before = start();
         before.map("prices").put("tea", "3");
         before.counter("bills").add(5);
+        before.counter("invoices").add(1000);
         REMOVED.forEach(map -> before.map(map).put("lock", "x"));
         cache(before).put("tea", "stale");
         long token = before.lock("bills", Await.LIMIT).token();
@@ -133,10 +135,16 @@ class DisasterTableTest {
 
         assertThat(type(EARLIER, "no", Admin.REFUSED)).contains("is lost: at least");
         assertThat(type(LOST, "yes", Admin.REFUSED)).contains("no recovery is needed");
-        type(EARLIER, "yes", Admin.OK);
-        type(EARLIER, "yes", Admin.OK);
+        assertThat(type(EARLIER, "yes", Admin.OK)).doesNotContain("another history");
+        assertThat(type(EARLIER, "yes", Admin.OK)).contains("whose writes are all discarded");
+        assertThat(setCounter("invoice 1200").err()).contains("no counter invoice, but [bills, invoices]");
+        assertThat(setCounter("invoices 120").err()).contains("may be at 1000 already", "--force");
+        assertThat(setCounter("refunds 7 --force").code()).isEqualTo(Admin.OK);
         type("counter set", "", Admin.OK);
+        assertThat(setCounter("invoices 1199").code()).isNotEqualTo(Admin.OK);
         SharedState restored = start();
+        assertThat(restored.counter("invoice").get()).isZero();
+        assertThat(restored.counter("refunds").get()).isEqualTo(7);
         assertThat(restored.counter("invoices").add(1)).isEqualTo(1201);
         assertThat(restored.map("prices").get("tea")).isEqualTo("3");
         assertThat(restored.counter("bills").get()).isEqualTo(5);
@@ -176,7 +184,11 @@ class DisasterTableTest {
         assertThat(type(LOST, "yes", Admin.REFUSED)).contains("no recovery is needed");
         List<HaEvent> events = new CopyOnWriteArrayList<>();
         startNode().events().subscribe(events::add);
-        SharedState recovered = SharedState.join(node);
+        CompletableFuture<SharedState> joining = CompletableFuture.supplyAsync(() -> SharedState.join(node));
+        String wait = Await.value(
+                "the wait is explained", () -> node.status(SHARED).toString(), text -> text.contains("in about"));
+        assertThat(wait).contains("ha-admin has restored");
+        SharedState recovered = Await.get(joining);
         Await.until("the restore is named as the cause", () -> events.stream()
                 .anyMatch(event -> event instanceof HaEvent.HistoryRestarted restart
                         && restart.cause().contains("ha-admin has restored")
@@ -234,6 +246,10 @@ class DisasterTableTest {
                         .local("s3://backup/orders", backup, "JDBC_URL", url, "2026-12-01T10:15Z", time.toString()));
         assertThat(ran.code()).as(ran.out() + ran.err()).isEqualTo(code);
         return ran.out() + ran.err();
+    }
+
+    private Ran setCounter(String words) {
+        return Ran.command("", "counter set " + words, new String[] {"--database", url, "--cluster", "orders"});
     }
 
     private static SharedMap<String, String> cache(SharedState shared) {

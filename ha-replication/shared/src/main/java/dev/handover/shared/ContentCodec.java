@@ -13,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Snapshots of the shared state: the header of a {@link Request}, then items that begin with their kind, of which 0 is
@@ -153,13 +154,23 @@ final class ContentCodec {
 
     /** Reads the items after the header, and keeps only the locks. Passes on the map and key of each entry. */
     static LockTable skim(DataInputStream in, BiConsumer<String, String> keys) throws IOException {
+        return skimItems(in, item -> item.maps()
+                .forEach((name, map) -> map.entries().forEach((key, entry) -> keys.accept(name, key))));
+    }
+
+    private static LockTable skimItems(DataInputStream in, Consumer<SharedContent> items) throws IOException {
         SharedContent locks = SharedContent.EMPTY;
         for (int kind = in.readUnsignedByte(); kind != END; kind = in.readUnsignedByte()) {
             SharedContent item = read(in, kind, locks);
-            item.maps().forEach((name, map) -> map.entries().forEach((key, entry) -> keys.accept(name, key)));
+            items.accept(item);
             locks = locks.withLocks(item.lockTable());
         }
         return locks.lockTable();
+    }
+
+    /** Reads the items after the header, and passes on only the counters. */
+    static void skimCounters(DataInputStream in, BiConsumer<String, Long> counters) throws IOException {
+        skimItems(in, item -> item.counters().forEach(counters::accept));
     }
 
     private static SharedContent read(DataInputStream in, int kind, SharedContent c) throws IOException {

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -49,11 +50,16 @@ public final class SharedCleanup implements RestoreCleanup {
 
     @Override
     public void command(byte[] command) throws IOException {
+        read(command, this::note);
+    }
+
+    /** Passes on the request in a logged command, if it has one. */
+    static void read(byte[] command, Consumer<Request> requests) throws IOException {
         if (!Arrays.equals(command, 0, Math.min(command.length, HEADER.length), HEADER, 0, HEADER.length)) {
             return;
         }
         try {
-            note(Request.of(command));
+            requests.accept(Request.of(command));
         } catch (CommandRejectedException e) {
             return; // replicas reject it, too, so it has stored nothing
         } catch (IllegalStateException e) {

@@ -343,7 +343,7 @@ final class GroupRestart {
         } else if (now == null || now.group().notice() == null) {
             return "";
         }
-        if (attempt.mayBeMarked(now) && !isUnmarked) {
+        if (attempt.mayBeMarked(now) && !isUnmarked && !RestartAttempt.isRestored(now)) {
             long left = Math.max(0, loneWaitNanos(now) - (environment.nanoTime() - learnedNanos));
             Configuration stored = now.configuration();
             boolean hasPartners = stored != null && stored.inSync().size() > 1;

@@ -208,6 +208,17 @@ public final class TableRestore {
         return all;
     }
 
+    /** Returns whether a group gets its state from another history than the one that the database has. */
+    public boolean leavesPresentHistory() throws IOException {
+        for (Step step : steps) {
+            Configuration stored = sources.state(step.group()).stored();
+            if (stored != null && !stored.lineage().equals(step.state().lineage())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private boolean startsAtOnce(Step step) throws IOException {
         return sources.state(step.group()).isClosed() && !step.isOutdated();
     }
