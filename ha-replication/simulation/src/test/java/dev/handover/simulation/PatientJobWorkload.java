@@ -2,6 +2,7 @@ package dev.handover.simulation;
 
 import dev.handover.GroupId;
 import dev.handover.leadership.Leadership;
+import dev.handover.replication.ReplicatedLog;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,7 +10,8 @@ import java.util.List;
 
 /**
  * A job with a patience never runs on two instances at once, unless one of them was paused when it should have ended.
- * It takes a moment to end, and runs again after the faults. Its group is none of {@link World#groups}.
+ * It takes a moment to end, runs again after the faults, and can then be moved. Its group is none of
+ * {@link World#groups}.
  */
 final class PatientJobWorkload implements Workload {
 
@@ -79,5 +81,20 @@ final class PatientJobWorkload implements Workload {
     public void checkAtEnd() {
         world.await(world.recovery(), () -> "the patient job runs", () -> working.stream()
                 .anyMatch(Instance::runs));
+        if (world.plan.members(world.running().size()) > 1) {
+            moveFrom(working.stream().filter(Instance::runs).findFirst().orElseThrow());
+        }
+    }
+
+    /** Elects a successor while the job is at work. A stop ends the job first, and a fault outlasts the pledges. */
+    private void moveFrom(Instance holder) {
+        ReplicatedLog log = holder.node.log(JOB).orElseThrow();
+        world.await(
+                world.recovery(),
+                () -> "the patient job has a successor: " + log.status(),
+                () -> log.status().configuration().inSync().size() > 1);
+        holder.spawn("operator", () -> holder.await("moving the patient job", log::handOver));
+        world.await(PATIENCE, () -> "the patient job moves from " + holder, () -> working.stream()
+                .anyMatch(other -> other != holder && other.runs()));
     }
 }
