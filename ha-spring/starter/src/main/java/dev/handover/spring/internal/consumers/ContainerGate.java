@@ -175,6 +175,7 @@ final class ContainerGate {
             container.hold();
             isHeld = true;
             endTerm();
+            deliveries.held();
             LOG.info("The listener {} takes no messages, because {}", listener.name(), obstacle);
         }
     }

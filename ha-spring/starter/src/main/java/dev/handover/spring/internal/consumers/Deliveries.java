@@ -167,6 +167,11 @@ final class Deliveries {
         }
     }
 
+    /** Counts the failed messages now, because no retry follows here. Later, they could count in the next switch. */
+    synchronized void held() {
+        open.values().stream().filter(message -> !message.isAccepted).forEach(this::count);
+    }
+
     /** Returns whether a message is being retried, and no other has succeeded since it first failed. */
     synchronized boolean isBlocked() {
         long now = nanoTime.getAsLong();

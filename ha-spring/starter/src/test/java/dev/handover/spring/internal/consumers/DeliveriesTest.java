@@ -56,6 +56,19 @@ class DeliveriesTest {
     }
 
     @Test
+    void shouldLeaveNoFailureForTheNextSwitchWhenTheListenerIsHeld() {
+        deliveries.failed(A);
+        deliveries.failed(A);
+        deliveries.accepted(B, 2);
+        deliveries.held();
+
+        assertThat(counted).containsExactly("failed");
+        assertThat(deliveries.isBlocked()).isTrue();
+        pass(Deliveries.SETTLING);
+        assertThat(counted).containsExactly("failed", "took 2");
+    }
+
+    @Test
     void shouldTellMessagesWithTheSameContentApart() {
         deliveries.failed(new Id("tick", 1));
         deliveries.failed(new Id("tick", 1));
