@@ -14,12 +14,15 @@ public record SeedRange(long offset, long count) {
      * @param property a system property that overrides the number, and starts at the first seed
      * @param sample number of seeds in the first tier
      * @param ordinary number in the first and the system tier together
-     * @param all number in the long tier, at a scale of 1
+     * @param all number in the long tier, at a scale of 1; no scale takes it below {@code ordinary}
      */
     public static SeedRange of(String property, int sample, int ordinary, int all) {
         Long requested = Long.getLong(property);
         if (requested != null) {
             return new SeedRange(0, requested);
+        }
+        if (Boolean.getBoolean("handover.test.long")) {
+            return new SeedRange(0, Repetitions.of(ordinary, all));
         }
         int offset = Repetitions.of(0, sample, 0);
         return new SeedRange(offset, Repetitions.of(sample, ordinary, all) - offset);
