@@ -36,9 +36,10 @@ public final class HostNames {
     private static final long REPEATED_NANOS = TimeUnit.SECONDS.toNanos(12);
 
     private static final int MOST_THREADS = 32;
-    private static final HostNames SHARED = new HostNames(InetAddress::getAllByName);
+    private static final HostNames SHARED = new HostNames(InetAddress::getAllByName, TIMEOUT_MILLIS);
 
     private final Source source;
+    private final long timeoutMillis;
     private final Map<String, Name> names = new ConcurrentHashMap<>();
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             0,
@@ -53,8 +54,9 @@ public final class HostNames {
             },
             new ThreadPoolExecutor.CallerRunsPolicy());
 
-    HostNames(Source source) {
+    HostNames(Source source, long timeoutMillis) {
         this.source = source;
+        this.timeoutMillis = timeoutMillis;
     }
 
     /**
@@ -84,7 +86,7 @@ public final class HostNames {
             CompletableFuture<InetAddress[]> answer = ask();
             InetAddress[] known = last();
             try {
-                return known == null ? answer.get() : answer.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+                return known == null ? answer.get() : answer.get(timeoutMillis, TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
                 return known;
             } catch (ExecutionException e) {

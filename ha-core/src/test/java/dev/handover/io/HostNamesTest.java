@@ -16,7 +16,7 @@ class HostNamesTest {
     private volatile boolean silent;
     private volatile boolean unknown;
 
-    private final HostNames names = new HostNames(host -> {
+    private final HostNames.Source server = host -> {
         if (silent) {
             await(serverIsBack);
         }
@@ -24,7 +24,7 @@ class HostNamesTest {
             throw new UnknownHostException(host);
         }
         return new InetAddress[] {InetAddress.getLoopbackAddress()};
-    });
+    };
 
     private static void await(CountDownLatch latch) {
         try {
@@ -36,6 +36,7 @@ class HostNamesTest {
 
     @Test
     void shouldUseTheLastAddressWhileTheNameServerIsSilent() throws Exception {
+        HostNames names = new HostNames(server, 200);
         InetAddress[] known = names.addressesOf("zk1");
         silent = true;
         assertThat(names.addressesOf("zk1")).as("the latch is closed").isEqualTo(known);
@@ -44,6 +45,7 @@ class HostNamesTest {
 
     @Test
     void shouldSayAtOnceThatANameIsNoLongerKnown() throws Exception {
+        HostNames names = new HostNames(server, TimeUnit.MINUTES.toMillis(1));
         assertThat(names.addressesOf("zk1")).hasSize(1);
         unknown = true;
         assertThatThrownBy(() -> names.addressesOf("zk1"))
