@@ -125,8 +125,8 @@ public final class PostgresServer implements AutoCloseable {
         return new PostgresServer(directory.resolve("standby"), host, network, syncs);
     }
 
-    /** Runs the action, and returns the number of statements that the server has received meanwhile. */
-    public long countStatements(Runnable during) {
+    /** Returns the line of the log for each statement that the server gets during the action. */
+    public List<String> statements(Runnable during) {
         logStatements("all");
         int before = server.lines().size();
         during.run();
@@ -134,7 +134,7 @@ public final class PostgresServer implements AutoCloseable {
         logStatements("none");
         return lines.subList(before, lines.size()).stream()
                 .filter(line -> line.contains("LOG:  execute") || line.contains("LOG:  statement"))
-                .count();
+                .toList();
     }
 
     private void logStatements(String which) {

@@ -285,13 +285,22 @@ class DisposableInstancesIT extends Testbed {
         pods.pause(Workload.USUAL_PAUSE_MILLIS);
         pods.running().forEach(Pod::awaitWrite);
         if (FULL) { // timers cause these statements, so only a long period gives their rate
-            double statements = postgres.countStatements(() -> keepRunning(60)) / 60.0 / count;
-            figure("%.2f statements a second for each of %d instances", statements, count);
-            assertThat(statements).isPositive().isLessThan(1.5);
+            checkStatements(count);
         }
         pods.stop(added);
         writeAlone(Role.FOLLOWER);
         checkNothingFailedOrLost();
+    }
+
+    /** The manual names about one a second for each node, one for a busy leader, and four for a group's archive. */
+    private void checkStatements(int instances) {
+        List<String> all = postgres.statements(() -> keepRunning(60));
+        double archive =
+                all.stream().filter(line -> line.contains("handover_archive")).count() / 60.0;
+        double store = all.size() / 60.0 - archive;
+        figure("%d instances send %.2f statements a second, and %.2f for the archive", instances, store, archive);
+        assertThat(store).isPositive().isLessThan(1.2 * (instances + 1));
+        assertThat(archive).isPositive().isLessThan(1.5 * 4); // half of them come in bursts, when objects are merged
     }
 
     /** Lets a pod with this role write while the others make no calls. On a busy machine, pods change their roles. */
