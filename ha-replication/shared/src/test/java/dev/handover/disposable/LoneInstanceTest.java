@@ -144,6 +144,7 @@ class LoneInstanceTest {
     void shouldShareOneStatementAmongCallersAndDeleteWhatIsArchived() {
         Pod pod = pods.start(1).get(0);
         count(pod);
+        pods.pass(3); // the start of the archive uses the same table
         pods.database.latency(Duration.ofMillis(5), Duration.ofMillis(5));
         long before = pods.database.statements(ArchiveTable.NAME);
 
