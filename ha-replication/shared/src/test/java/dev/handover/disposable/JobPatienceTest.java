@@ -91,6 +91,17 @@ class JobPatienceTest {
     }
 
     @Test
+    void shouldRunOnAloneWheneverAPauseBegins() {
+        Pod only = start(1).get(0);
+        for (int i = 0; i < 40; i++) {
+            pause(only, 6500);
+            pods.simulator.sleep(Duration.ofMillis(6000 + 53 * i));
+        }
+
+        assertEquals(List.of("begins"), course);
+    }
+
+    @Test
     void shouldOutlastABystanderThatIsSilentForLongAndMoveToItSoonAfterItsReturn() {
         List<Pod> two = start(2);
         for (long millis : List.of(1000, 1000, 1000, 30_000, 1000)) {

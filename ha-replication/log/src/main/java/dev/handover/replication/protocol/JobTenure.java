@@ -39,15 +39,19 @@ final class JobTenure {
 
     /** @param rests whether ticks are rare, so that none may be left out */
     void tick(boolean rests) {
-        long patience = state.pledges.patienceNanos();
-        if (patience == 0) {
+        if (state.pledges.patienceNanos() == 0) {
             return;
         }
-        if (quorum.isServing() && quorum.confirms(0, null)) { // R25, D1: the store allows reads
-            limitNanos = state.now + usable(patience);
-        }
+        renewLimit();
         if (state.now >= nextRequestNanos - (rests ? state.options.heartbeatNanos() : 0)) {
             requestFromAll();
+        }
+    }
+
+    void renewLimit() {
+        long patience = state.pledges.patienceNanos();
+        if (patience > 0 && quorum.isServing() && quorum.confirms(0, null)) { // R25, D1: the store allows reads
+            limitNanos = state.now + usable(patience);
         }
     }
 

@@ -242,6 +242,12 @@ final class LeaderRole {
         quorum.recheckReads();
     }
 
+    /** D1. After a pause, the job's time may end before the next tick of a resting leader (R32). */
+    void storeLeaseRenewed() {
+        configurationConfirmed();
+        tenure.renewLimit();
+    }
+
     /** L1: the database has these entries. */
     void writtenThrough(Event.WrittenThrough batch) {
         quorum.writtenThrough(batch);

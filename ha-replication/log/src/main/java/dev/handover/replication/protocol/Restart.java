@@ -54,7 +54,7 @@ final class Restart {
         state.storeLease.confirmed(read);
         LeaderRole leading = roles.leading();
         if (leading != null) {
-            leading.configurationConfirmed();
+            leading.storeLeaseRenewed();
         }
     }
 
