@@ -261,6 +261,8 @@ class RisksTest {
                         "the learner has the commands",
                         slow::status,
                         status -> status.commitIndex() >= log.status().commitIndex());
+                Await.value("the learner has acknowledged them", log::status, status -> status.followers().stream()
+                        .allMatch(follower -> follower.durableIndex() >= status.commitIndex()));
                 permits.addAndGet(10);
                 nodes.pass(Duration.ofMinutes(3));
                 assertThat(watch.risks("b", LAG_GROWS)).hasSizeLessThan(round < 5 ? 1 : 2);
