@@ -44,6 +44,7 @@ final class LivenessMonitor implements AutoCloseable {
     private final Consumer<Records.LeaderNode> gone;
     private final @Nullable Supplier<SSLContext> tls;
     private @Nullable Watch current;
+    private boolean ended;
 
     LivenessMonitor(String name, @Nullable Supplier<SSLContext> tls, Consumer<Records.LeaderNode> gone) {
         this.name = name;
@@ -54,7 +55,7 @@ final class LivenessMonitor implements AutoCloseable {
     /** Watches this leader; null for none. An existing watch of the same leader continues. */
     synchronized void watch(Records.@Nullable LeaderNode leader) {
         Watch before = current;
-        boolean wanted = leader != null && !leader.address().isEmpty();
+        boolean wanted = !ended && leader != null && !leader.address().isEmpty();
         if (before != null && wanted && before.leader.equals(leader)) {
             return;
         }
@@ -71,8 +72,10 @@ final class LivenessMonitor implements AutoCloseable {
         }
     }
 
+    /** Ends the watch and prevents further ones, because the election's thread may still be processing a read. */
     @Override
-    public void close() {
+    public synchronized void close() {
+        ended = true;
         watch(null);
     }
 

@@ -14,6 +14,7 @@ import java.util.function.Function;
 final class Tasks {
     private final List<LeaderTaskRunner> runners = new CopyOnWriteArrayList<>();
     private final Set<Thread> working = ConcurrentHashMap.newKeySet();
+    private volatile boolean closed;
 
     /** Starts a runner. A release of the leadership at the same time also waits for this task. */
     synchronized LeaderTaskRunner start(LeaderTask task, Function<LeaderTask, LeaderTaskRunner> start) {
@@ -26,6 +27,9 @@ final class Tasks {
             }
         });
         runners.add(runner);
+        if (closed) {
+            runner.close(); // does not wait: a closed election never leads
+        }
         return runner;
     }
 
@@ -51,7 +55,9 @@ final class Tasks {
         return stopped;
     }
 
+    /** Closes all runners, also those that are started later. */
     void close() {
+        closed = true;
         runners.forEach(LeaderTaskRunner::close);
     }
 }

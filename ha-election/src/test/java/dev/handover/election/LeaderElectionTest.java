@@ -442,4 +442,13 @@ class LeaderElectionTest {
         Await.until("no thread is left", () -> Thread.getAllStackTraces().keySet().stream()
                 .noneMatch(thread -> thread.getName().startsWith("handover-election-threads")));
     }
+
+    @Test
+    void shouldLeaveNoThreadForATaskThatIsAddedAfterClose() throws Exception {
+        LeaderElection election = candidate("late-task");
+        election.close();
+        election.runWhileLeading(leading -> {});
+        Await.until("no thread is left", () -> Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().startsWith("handover-election-late-task")));
+    }
 }

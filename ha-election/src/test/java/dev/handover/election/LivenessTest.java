@@ -55,6 +55,19 @@ class LivenessTest {
         }
     }
 
+    /** The election's thread can still process a read while another thread closes the election. */
+    @Test
+    void shouldStartNoWatchAfterItIsClosed() throws Exception {
+        try (LivenessPort port = new LivenessPort(ANY, instance, "a", null)) {
+            LivenessMonitor monitor = new LivenessMonitor("closed-monitor", null, who -> gone.add(who.instance()));
+            monitor.close();
+            monitor.watch(leader(port.address()));
+            assertThat(Thread.getAllStackTraces().keySet())
+                    .extracting(Thread::getName)
+                    .doesNotContain("closed-monitor");
+        }
+    }
+
     @Test
     @Tag(Tier.SYSTEM)
     void shouldNotTakeALostConnectionForALostProcess() throws Exception {
