@@ -71,6 +71,7 @@ public class Reports {
                         trace.lines()
                                 .map(String::strip)
                                 .filter(line -> line.startsWith("at dev.handover"))
+                                .filter(line -> !line.startsWith("at dev.handover.Await.")) // the same for each wait
                                 .limit(3))
                 .map(line -> "\n           " + line)
                 .collect(Collectors.joining());

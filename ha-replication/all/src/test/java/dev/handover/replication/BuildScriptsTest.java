@@ -62,6 +62,16 @@ class BuildScriptsTest {
     }
 
     @Test
+    void shouldNameTheLineOfTheTestThatWaitedTooLong() throws IOException {
+        String trace = "timed out" + "\n at dev.handover.Await.until(Await.java:1)".repeat(3)
+                + "\n at dev.handover.SomeIT.a(SomeIT.java:42)";
+
+        Program.Result result = runCi("system", "<error>" + trace + "</error>", 1, "system");
+
+        assertThat(summary(result)).contains("timed out", "SomeIT.java:42");
+    }
+
+    @Test
     void shouldReportAFailureOfTheMutationsInTheirOwnStage() throws IOException {
         Program.Result result = runCi("mutation", "<failure/>", 1, "long", "mutations");
 
