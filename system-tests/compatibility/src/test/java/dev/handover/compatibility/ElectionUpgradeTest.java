@@ -19,15 +19,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** An election of the last release on ZooKeeper, whose leaders have disks and no store lease, during an upgrade. */
+/** An election of a release on ZooKeeper during an upgrade. Its leaders have a store lease from preview 8 on. */
 @Timeout(400)
-@Tag(Tier.SYSTEM)
-@Tag(Tier.EXTENDED)
-@Tag(Release.BUILT)
+@ParameterizedClass
+@MethodSource("dev.handover.compatibility.Release#withOperations")
+@Tag(Tier.OLD_RELEASES)
 @SuppressWarnings("deprecation") // the embedded ZooKeeper keeps working
 class ElectionUpgradeTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    @Parameter
+    Release release;
 
     @TempDir
     Path directory;
@@ -40,7 +46,7 @@ class ElectionUpgradeTest {
 
     @BeforeEach
     void begin() throws Exception {
-        released = MixedFleet.classPath(Release.last().jar());
+        released = MixedFleet.classPath(release.jar());
         zooKeeper = EmbeddedZooKeeper.builder()
                 .dataDirectory(directory.resolve("zookeeper"))
                 .start();

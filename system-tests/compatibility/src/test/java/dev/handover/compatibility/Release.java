@@ -123,6 +123,11 @@ record Release(String name) {
                 .toList();
     }
 
+    /** Returns whether it records the cluster's id and restores, as the releases from preview 8 on do. */
+    boolean hasClusterHistory() {
+        return name.compareTo("preview-8") >= 0;
+    }
+
     Api api() throws IOException {
         List<Release> all = all();
         Api api = Api.empty();

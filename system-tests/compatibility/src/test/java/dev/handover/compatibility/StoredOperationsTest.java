@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.Tier;
+import dev.handover.archive.internal.cluster.ClusterHistory;
 import dev.handover.jobs.internal.JobBoard;
 import dev.handover.jobs.internal.JobStatus;
 import dev.handover.jobs.internal.RunResult;
@@ -69,6 +70,12 @@ class StoredOperationsTest {
 
         try (StoredOperations today = new StoredOperations(directory, "1.0", run -> {})) {
             assertThat(today.prices.get("tea")).isEqualTo("replaced");
+            byte[] history = Await.get(today.node.records().read(ClusterHistory.RECORD))
+                    .orElseThrow()
+                    .content();
+            assertThat(ClusterHistory.decode(history).restores())
+                    .as("the undo, after the restore if the release has recorded it")
+                    .hasSize(release.hasClusterHistory() ? 2 : 1);
         }
     }
 }
