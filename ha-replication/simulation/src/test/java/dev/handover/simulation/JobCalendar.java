@@ -84,16 +84,14 @@ final class JobCalendar {
         }
     }
 
-    /** Returns the first failure of these seeds, for mutations; empty if there is none. */
-    static String firstFailure(long first, long last) {
-        for (long seed = first; seed <= last; seed++) {
-            try {
-                run(seed, Duration.ofDays(1));
-            } catch (AssertionError e) {
-                return "seed " + seed + ": " + e.getMessage();
-            }
+    /** Returns the failure of a seed, for mutations; empty if there is none. */
+    static String failureOf(long seed) {
+        try {
+            run(seed, Duration.ofDays(1));
+            return "";
+        } catch (AssertionError e) {
+            return "seed " + seed + ": " + e.getMessage();
         }
-        return "";
     }
 
     private void run(Duration frequent) {

@@ -3,9 +3,11 @@ package dev.handover.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
+import dev.handover.MutationFindings;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
@@ -55,13 +58,17 @@ class NodeMutationTest {
     @Tag("mutation")
     @Timeout(3600)
     void shouldFindEveryMutation(@TempDir Path directory) throws Exception {
+        MutationFindings findings =
+                MutationFindings.of(all().stream().map(NodeMutation::name).toList());
         Map<NodeMutation, Future<String>> hunts = new LinkedHashMap<>();
         List<NodeMutation> survivors = new ArrayList<>();
         ExecutorService workers = Executors.newFixedThreadPool(2);
         try {
             for (NodeMutation mutation : all()) {
                 if (mutation.name().startsWith(System.getProperty("nodes.mutation", ""))) {
-                    hunts.put(mutation, workers.submit(() -> hunt(mutation, directory.resolve(mutation.name()))));
+                    hunts.put(
+                            mutation,
+                            workers.submit(() -> hunt(mutation, findings, directory.resolve(mutation.name()))));
                 }
             }
             for (Map.Entry<NodeMutation, Future<String>> hunt : hunts.entrySet()) {
@@ -80,7 +87,7 @@ class NodeMutationTest {
     }
 
     /** Returns the first failure of a seed that passes without the mutation; empty if there is none. */
-    private static String hunt(NodeMutation mutation, Path classes) throws Exception {
+    private static String hunt(NodeMutation mutation, MutationFindings findings, Path classes) throws Exception {
         compile(mutation, Files.createDirectories(classes));
         List<URL> urls = new ArrayList<>(List.of(classes.toUri().toURL()));
         for (String element : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
@@ -90,14 +97,14 @@ class NodeMutationTest {
         // Everything is loaded again, because a world takes over the loggers.
         try (URLClassLoader loader =
                 new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-            found = (String) loader.loadClass(Runs.class.getName())
-                    .getMethod("firstFailure", long.class, String.class)
-                    .invoke(null, SEEDS, mutation.needs().getName());
+            Method failureOf = loader.loadClass(Runs.class.getName()).getMethod("failureOf", long.class, String.class);
+            found = findings.hunt(mutation.name(), seedsFor(mutation), seed -> (String) failureOf.invoke(
+                    null, Long.parseLong(seed), mutation.needs().getName()));
         }
         if (!found.isEmpty()) {
             long seed = Long.parseLong(found.substring("seed ".length(), found.indexOf(':')));
             if (mutation.needs() == JobCalendar.class) {
-                assertThat(CALENDARS.computeIfAbsent(seed, one -> JobCalendar.firstFailure(one, one)))
+                assertThat(CALENDARS.computeIfAbsent(seed, JobCalendar::failureOf))
                         .as("without %s", mutation)
                         .isEmpty();
                 return found;
@@ -109,6 +116,14 @@ class NodeMutationTest {
             }
         }
         return found;
+    }
+
+    /** Seeds are negative for a procedure that needs disposable instances. */
+    private static List<String> seedsFor(NodeMutation mutation) {
+        long sign = Procedures.needsDatabase(mutation.needs().getName()) ? -1 : 1;
+        return LongStream.rangeClosed(1, mutation.needs() == JobCalendar.class ? Math.min(SEEDS, 10) : SEEDS)
+                .mapToObj(number -> String.valueOf(sign * number))
+                .toList();
     }
 
     private static void compile(NodeMutation mutation, Path classes) throws IOException {

@@ -65,27 +65,18 @@ public final class Runs {
                 world.transcript::lines);
     }
 
-    /**
-     * Returns the first failure of the first seeds that have this workload or procedure; empty if there is none. Seeds
-     * are negative for a procedure that needs disposable instances.
-     */
-    public static String firstFailure(long seeds, String className) {
+    /** Returns the failure of a seed; empty if it passes, or lacks this workload or procedure. */
+    public static String failureOf(long seed, String className) {
         if (className.equals(JobCalendar.class.getName())) {
-            return JobCalendar.firstFailure(1, Math.min(seeds, 10));
+            return JobCalendar.failureOf(seed);
         }
-        for (long number = 1; number <= seeds; number++) {
-            long seed = Procedures.needsDatabase(className) ? -number : number;
-            try (World world = new World(seed)) {
-                if (!world.has(className)) {
-                    continue;
-                }
-            }
-            Result result = run(seed);
-            if (result.failure != null) {
-                return result.headline();
+        try (World world = new World(seed)) {
+            if (!world.has(className)) {
+                return "";
             }
         }
-        return "";
+        Result result = run(seed);
+        return result.failure == null ? "" : result.headline();
     }
 
     /** Prints one line for each seed, from the first argument to the second one. */

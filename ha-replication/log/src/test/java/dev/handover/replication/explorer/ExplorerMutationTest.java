@@ -2,6 +2,7 @@ package dev.handover.replication.explorer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Tier;
 import dev.handover.replication.simulator.Mutant;
 import dev.handover.replication.simulator.Mutation;
 import dev.handover.replication.simulator.SpareMutations;
@@ -15,11 +16,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Which mutations of the core the explorer finds, too. Profile {@code mutation}; {@code explore.states} (80,000) bounds
+ * Which mutations of the core the explorer finds, too. Profile {@code long}; {@code explore.states} (80,000) bounds
  * the search of each scenario, {@code sim.mutation} tries a single mutation, also one that is not listed. Those that
  * need snapshots, sessions, other releases or more time than the scenarios have are the simulator's.
  */
-@Tag("mutation")
+@Tag(Tier.LONG)
 class ExplorerMutationTest {
     /**
      * Found within the default bound; {@code r8-before-barrier} takes more and has a test of its own, see {@link

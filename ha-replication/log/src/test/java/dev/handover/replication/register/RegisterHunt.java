@@ -4,16 +4,14 @@ package dev.handover.replication.register;
 public final class RegisterHunt {
     private RegisterHunt() {}
 
-    /** Tries histories until one fails. */
-    public static String hunt(long seeds, long steps) {
-        for (long seed = 1; seed <= seeds; seed++) {
-            try {
-                new RegisterWorld(seed).run(RegisterWorld.ROUNDS);
-            } catch (RuntimeException | AssertionError e) {
-                String message = String.valueOf(e.getMessage());
-                return "history " + seed + ", " + message.substring(0, Math.min(110, message.length()));
-            }
+    /** Returns the failure of this history; empty if it passes. */
+    public static String hunt(long seed, long steps) {
+        try {
+            new RegisterWorld(seed).run(RegisterWorld.ROUNDS);
+            return "";
+        } catch (RuntimeException | AssertionError e) {
+            String message = String.valueOf(e.getMessage());
+            return "history " + seed + ", " + message.substring(0, Math.min(110, message.length()));
         }
-        return "";
     }
 }

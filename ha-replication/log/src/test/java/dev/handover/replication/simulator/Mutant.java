@@ -1,5 +1,7 @@
 package dev.handover.replication.simulator;
 
+import dev.handover.MutationFindings;
+import dev.handover.replication.register.RegisterHunt;
 import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -11,7 +13,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
@@ -21,48 +28,77 @@ import org.junit.jupiter.api.Test;
 public final class Mutant {
     private Mutant() {}
 
-    /** One line that says what found it; empty if nothing did. */
-    static String hunt(Mutation mutation, long seeds, long steps) throws IOException, ReflectiveOperationException {
-        if (SpareMutations.ALL.contains(mutation)) {
-            List<String> tests = Boolean.getBoolean("sim.mutation.simulatorOnly") ? List.of() : SpareMutations.TESTS;
-            return hunt(mutation, tests, MutantHunt.WithSpare.class.getName(), seeds, steps);
+    /** Returns one line that says which test or seed has found the mutation; empty if none has. */
+    static String hunt(Mutation mutation, MutationFindings findings, long seeds, long steps)
+            throws IOException, ReflectiveOperationException {
+        try (URLClassLoader loader = new SimulatorFirst(compile(mutation))) {
+            Map<String, Method> tests = new LinkedHashMap<>();
+            for (String type : testClassesFor(mutation)) {
+                Stream.of(loader.loadClass("dev.handover.replication." + type).getDeclaredMethods())
+                        .filter(method -> method.isAnnotationPresent(Test.class))
+                        .sorted(Comparator.comparing(Method::getName))
+                        .forEach(method -> tests.put(type + "." + method.getName(), method));
+            }
+            List<String> candidates = new ArrayList<>(tests.keySet());
+            LongStream.rangeClosed(1, seeds).forEach(seed -> candidates.add(String.valueOf(seed)));
+            return findings.hunt(
+                    mutation.name(),
+                    candidates,
+                    candidate -> tests.containsKey(candidate)
+                            ? failureOf(tests.get(candidate))
+                            : failureOf(loader, hunterFor(mutation).getName(), Long.parseLong(candidate), steps));
         }
-        if (FollowerLeaseMutations.ALL.contains(mutation)) {
-            List<String> tests = Boolean.getBoolean("sim.mutation.simulatorOnly")
-                    ? List.of()
-                    : List.of("protocol.FollowerLeaseTest", "protocol.DirectCommitTest");
-            return hunt(mutation, tests, MutantHunt.WithFollowerLeases.class.getName(), seeds, steps);
-        }
-        String hunter = mutation.isOfRegisters() ? "register.RegisterHunt" : "simulator.MutantHunt";
-        return hunt(mutation, "dev.handover.replication." + hunter, seeds, steps);
     }
 
     /**
-     * One line that says what found it; empty if nothing did.
+     * Returns one line that says what has found the mutation; empty if nothing has.
      *
      * @param hunter class with a public static method {@code hunt(long, long)} that looks at the core it was loaded
      *     with
      */
     public static String hunt(Mutation mutation, String hunter, long first, long second)
             throws IOException, ReflectiveOperationException {
-        String tests = testsFor(mutation.name());
-        return hunt(mutation, tests.isEmpty() ? List.of() : List.of(tests), hunter, first, second);
+        try (URLClassLoader loader = new SimulatorFirst(compile(mutation))) {
+            return call(loader, hunter, first, second);
+        }
     }
 
-    private static String hunt(Mutation mutation, List<String> tests, String hunter, long first, long second)
-            throws IOException, ReflectiveOperationException {
-        Path classes = compile(mutation);
-        try (URLClassLoader loader = new SimulatorFirst(classes)) {
-            for (String name : tests) {
-                String direct = failing(loader.loadClass("dev.handover.replication." + name));
-                if (!direct.isEmpty()) {
-                    return direct;
-                }
-            }
-            return (String) loader.loadClass(hunter)
-                    .getMethod("hunt", long.class, long.class)
-                    .invoke(null, first, second);
+    /** Returns the failure of a seed on the mutant. A seed that also fails on the real core would prove nothing. */
+    private static String failureOf(ClassLoader mutant, String hunter, long seed, long steps)
+            throws ReflectiveOperationException {
+        String failure = call(mutant, hunter, seed, steps);
+        String control = failure.isEmpty() ? "" : call(Mutant.class.getClassLoader(), hunter, seed, steps);
+        if (!control.isEmpty()) {
+            throw new AssertionError(hunter + " fails without a mutation: " + control);
         }
+        return failure;
+    }
+
+    private static String call(ClassLoader loader, String hunter, long first, long second)
+            throws ReflectiveOperationException {
+        return (String) loader.loadClass(hunter)
+                .getMethod("hunt", long.class, long.class)
+                .invoke(null, first, second);
+    }
+
+    private static Class<?> hunterFor(Mutation mutation) {
+        if (SpareMutations.ALL.contains(mutation)) {
+            return MutantHunt.WithSpare.class;
+        } else if (FollowerLeaseMutations.ALL.contains(mutation)) {
+            return MutantHunt.WithFollowerLeases.class;
+        }
+        return mutation.isOfRegisters() ? RegisterHunt.class : MutantHunt.class;
+    }
+
+    private static List<String> testClassesFor(Mutation mutation) {
+        boolean simulatorOnly = Boolean.getBoolean("sim.mutation.simulatorOnly");
+        if (SpareMutations.ALL.contains(mutation)) {
+            return simulatorOnly ? List.of() : SpareMutations.TESTS;
+        } else if (FollowerLeaseMutations.ALL.contains(mutation)) {
+            return simulatorOnly ? List.of() : List.of("protocol.FollowerLeaseTest", "protocol.DirectCommitTest");
+        }
+        String tests = testsFor(mutation.name());
+        return tests.isEmpty() ? List.of() : List.of(tests);
     }
 
     /** The class that tries the rule more often than worlds with random faults do; empty if there is none. */
@@ -94,24 +130,17 @@ public final class Mutant {
         return mutation.startsWith("r15-") || mutation.startsWith("r23-") ? "simulator.PreferredLeaderStressTest" : "";
     }
 
-    /**
-     * The first method of a test class that does not pass on the mutant; empty if all pass. For rules that worlds with
-     * random faults try too rarely.
-     */
-    private static String failing(Class<?> tests) throws ReflectiveOperationException {
-        var constructor = tests.getDeclaredConstructor();
+    /** Returns the name of the test if it fails on the mutant, and otherwise an empty string. */
+    private static String failureOf(Method test) throws ReflectiveOperationException {
+        var constructor = test.getDeclaringClass().getDeclaredConstructor();
         constructor.setAccessible(true);
-        for (Method method : tests.getDeclaredMethods()) {
-            if (method.isAnnotationPresent(Test.class)) {
-                method.setAccessible(true);
-                try {
-                    method.invoke(constructor.newInstance());
-                } catch (InvocationTargetException e) {
-                    return tests.getSimpleName() + "." + method.getName();
-                }
-            }
+        test.setAccessible(true);
+        try {
+            test.invoke(constructor.newInstance());
+            return "";
+        } catch (InvocationTargetException e) {
+            return test.getDeclaringClass().getSimpleName() + "." + test.getName();
         }
-        return "";
     }
 
     /** Compiles only the mutated file, so other files keep the constants that they have inlined. */

@@ -1,7 +1,5 @@
 package dev.handover.replication.simulator;
 
-import java.util.function.LongFunction;
-
 /** Runs inside the class loader of a mutant. */
 public final class MutantHunt {
     private MutantHunt() {}
@@ -10,9 +8,9 @@ public final class MutantHunt {
     public static final class WithSpare {
         private WithSpare() {}
 
-        /** Tries seeds until one fails. */
-        public static String hunt(long seeds, long steps) {
-            return MutantHunt.hunt(seeds, steps, true);
+        /** Returns the failure of this seed; empty if it passes. */
+        public static String hunt(long seed, long steps) {
+            return MutantHunt.hunt(seed, steps, true);
         }
     }
 
@@ -20,9 +18,9 @@ public final class MutantHunt {
     public static final class WithFollowerLeases {
         private WithFollowerLeases() {}
 
-        /** Tries seeds until one fails. */
-        public static String hunt(long seeds, long steps) {
-            return MutantHunt.hunt(seeds, seed -> run(seed, steps));
+        /** Returns the failure of this seed; empty if it passes. */
+        public static String hunt(long seed, long steps) {
+            return failureOf(run(seed, steps));
         }
 
         static Simulation.Result run(long seed, long steps) {
@@ -30,27 +28,23 @@ public final class MutantHunt {
         }
     }
 
-    /** Tries seeds until one fails. */
-    public static String hunt(long seeds, long steps) {
-        return hunt(seeds, steps, false);
+    /** Returns the failure of this seed; empty if it passes. */
+    public static String hunt(long seed, long steps) {
+        return hunt(seed, steps, false);
     }
 
-    private static String hunt(long seeds, long steps, boolean spare) {
+    private static String hunt(long seed, long steps, boolean spare) {
         // the double loses and delays more answers than real voters do
-        return hunt(seeds, seed -> Simulation.run(seed, steps, SimParameters.Weather.FOUL, false, spare));
+        return failureOf(Simulation.run(seed, steps, SimParameters.Weather.FOUL, false, spare));
     }
 
-    private static String hunt(long seeds, LongFunction<Simulation.Result> world) {
-        for (long seed = 1; seed <= seeds; seed++) {
-            Simulation.Result result = world.apply(seed);
-            if (result.failure() != null) {
-                String message =
-                        result.failure().getMessage().lines().findFirst().orElse("");
-                return String.format(
-                        "seed %d, step %d, %s",
-                        seed, result.steps(), message.length() <= 110 ? message : message.substring(0, 110) + "...");
-            }
+    private static String failureOf(Simulation.Result result) {
+        if (result.failure() == null) {
+            return "";
         }
-        return "";
+        String message = result.failure().getMessage().lines().findFirst().orElse("");
+        return String.format(
+                "seed %d, step %d, %s",
+                result.seed(), result.steps(), message.length() <= 110 ? message : message.substring(0, 110) + "...");
     }
 }

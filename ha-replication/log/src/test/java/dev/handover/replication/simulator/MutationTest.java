@@ -3,6 +3,7 @@ package dev.handover.replication.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.MutationFindings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,6 +46,8 @@ class MutationTest {
         long seeds = Long.getLong("sim.mutation.seeds", 10000);
         long steps = Long.getLong("sim.steps", 2000);
         String only = System.getProperty("sim.mutation");
+        MutationFindings findings =
+                MutationFindings.of(all().stream().map(Mutation::name).toList());
         Map<Mutation, Future<String>> hunts = new LinkedHashMap<>();
         ExecutorService workers =
                 Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
@@ -52,7 +55,7 @@ class MutationTest {
         try {
             for (Mutation mutation : all()) {
                 if (only == null || mutation.name().startsWith(only)) {
-                    hunts.put(mutation, workers.submit(() -> Mutant.hunt(mutation, seeds, steps)));
+                    hunts.put(mutation, workers.submit(() -> Mutant.hunt(mutation, findings, seeds, steps)));
                 }
             }
             for (Map.Entry<Mutation, Future<String>> hunt : hunts.entrySet()) {
