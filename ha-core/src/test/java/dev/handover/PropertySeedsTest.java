@@ -24,7 +24,7 @@ class PropertySeedsTest {
 
     @AfterContainer
     static void shouldHaveDrawnTheSameValuesUnlessSeedsAreFresh() {
-        boolean fresh = Boolean.getBoolean("handover.test.long") && Long.getLong("seed") == null;
+        boolean fresh = Tier.isLong() && Long.getLong("seed") == null;
         assertThat(ONE.equals(OTHER)).as("%s equals %s", ONE, OTHER).isEqualTo(!fresh);
     }
 }

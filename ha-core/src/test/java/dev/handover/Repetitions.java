@@ -38,11 +38,17 @@ public final class Repetitions {
     }
 
     /**
-     * Returns the seed of a random test: {@code -Dseed} if given, a fresh one with {@code -Plong}, else a fixed one.
+     * Returns the seed of a random test: {@code -Dseed} if given, a fresh one in the long tier, and otherwise 1. So
+     * every other tier judges a commit with the same seeds each time.
      */
     public static long seed() {
-        long seed = Long.getLong("seed", Boolean.getBoolean("handover.test.long") ? System.nanoTime() : 1);
+        long seed = Long.getLong("seed", Tier.isLong() ? System.nanoTime() : 1);
         System.out.println("-Dseed=" + seed);
         return seed;
+    }
+
+    /** Returns the first of several consecutive seeds. It follows {@link #seed}, and is never negative. */
+    public static long firstSeed() {
+        return Math.floorMod(seed(), 1L << 40);
     }
 }

@@ -4,9 +4,9 @@ package dev.handover;
  * The part of a simulation's seeds that one tier runs. The first tier takes a few, and the system tier continues after
  * them. The test has the tag {@value Repetitions#SAMPLED}.
  *
- * @param offset number of seeds that an earlier tier has run
+ * @param first the lowest seed, which is a fresh one in the long tier
  */
-public record SeedRange(long offset, long count) {
+public record SeedRange(long first, long count) {
 
     /**
      * Returns the seeds of the current tier.
@@ -17,19 +17,15 @@ public record SeedRange(long offset, long count) {
      * @param all number in the long tier, at a scale of 1; no scale takes it below {@code ordinary}
      */
     public static SeedRange of(String property, int sample, int ordinary, int all) {
+        long start = Repetitions.firstSeed();
         Long requested = Long.getLong(property);
         if (requested != null) {
-            return new SeedRange(0, requested);
+            return new SeedRange(start, requested);
         }
         if (Boolean.getBoolean("handover.test.long")) {
-            return new SeedRange(0, Repetitions.of(ordinary, all));
+            return new SeedRange(start, Repetitions.of(ordinary, all));
         }
         int offset = Repetitions.of(0, sample, 0);
-        return new SeedRange(offset, Repetitions.of(sample, ordinary, all) - offset);
-    }
-
-    /** Returns the offset after the last seed. */
-    public long end() {
-        return offset + count;
+        return new SeedRange(start + offset, Repetitions.of(sample, ordinary, all) - offset);
     }
 }

@@ -28,7 +28,7 @@ public final class Tier {
     /** Runs only with {@code -Pextended}: a variant of a behaviour that the gate already tests. */
     public static final String EXTENDED = "extended";
 
-    /** Runs with {@code -Plong}: runs for minutes. */
+    /** Runs with {@code -Plong}, which is nightly and no part of the verdict on a commit. */
     public static final String LONG = "long";
 
     /** Runs only with {@code -Pmatrix}: needs Wine. */
@@ -47,6 +47,11 @@ public final class Tier {
     public static final String OLD_RELEASES = "old-releases";
 
     private Tier() {}
+
+    /** Returns whether Maven runs the long tier or the soak test, which search for faults with fresh seeds. */
+    public static boolean isLong() {
+        return LONG.equals(System.getProperty("handover.test.tier"));
+    }
 
     /** Returns whether Maven runs the matrix tier. */
     public static boolean isMatrix() {

@@ -25,7 +25,8 @@ class SharedSimulatorTest {
         long entries = 0;
         long locks = 0;
         int undecided = 0;
-        for (long seed = 1; seed <= WORLDS; seed++) {
+        long first = Repetitions.firstSeed();
+        for (long seed = first; seed < first + WORLDS; seed++) {
             state.run(seed, STEPS);
             List<Verdict> verdicts = state.check();
             assertThat(verdicts).as("seed %d", seed).noneMatch(Verdict.NotLinearizable.class::isInstance);

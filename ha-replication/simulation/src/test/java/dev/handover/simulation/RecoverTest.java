@@ -17,7 +17,7 @@ class RecoverTest {
     @Timeout(86_400)
     void shouldRecoverFromEachDisasterDespiteInterruptions() {
         SeedRange seeds = SeedRange.of("recover.seeds", 2, 8, 600);
-        long first = Long.getLong("recover.first", Math.floorMod(Repetitions.seed(), 1L << 40) + seeds.offset());
+        long first = Long.getLong("recover.first", seeds.first());
         List<String> failures = new ArrayList<>();
         Counts counts = new Counts();
         for (long seed = first; seed < first + seeds.count() && failures.size() < 5; seed++) {

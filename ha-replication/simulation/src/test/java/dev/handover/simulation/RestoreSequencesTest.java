@@ -32,7 +32,7 @@ class RestoreSequencesTest {
     private static final int STEPS = 20;
 
     static LongStream seeds() {
-        long first = Long.getLong("restore.first", 1);
+        long first = Long.getLong("restore.first", Repetitions.firstSeed());
         return LongStream.range(first, first + Integer.getInteger("restore.seeds", Repetitions.of(4, 300)));
     }
 

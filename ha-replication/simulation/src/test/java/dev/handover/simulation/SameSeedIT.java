@@ -2,6 +2,7 @@ package dev.handover.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Repetitions;
 import dev.handover.Tier;
 import dev.handover.harness.Program;
 import java.time.Duration;
@@ -11,14 +12,19 @@ import org.junit.jupiter.api.Test;
 
 /** A seed repeats in another JVM, where identity hashes and the order of {@code Set.of} and {@code Map.of} differ. */
 @Tag(Tier.EXTENDED)
+@Tag(Repetitions.TAG)
 class SameSeedIT {
+    /** Negative seeds have a database, and the others have voters. */
+    private static final int FIRST = -Repetitions.of(1, 6);
+
+    private static final int LAST = Repetitions.of(0, 24);
 
     @Test
     void shouldMakeTheSameStepsInAnotherJvmAndAfterOtherSeeds() {
-        List<String> one = digests(-8, "-XX:hashCode=5");
-        List<String> other = digests(-6, "-XX:hashCode=3");
+        List<String> one = digests(FIRST - 2, "-XX:hashCode=5");
+        List<String> other = digests(FIRST, "-XX:hashCode=3");
 
-        assertThat(other).hasSize(31).isEqualTo(one.subList(2, one.size()));
+        assertThat(other).hasSize(LAST - FIRST + 1).isEqualTo(one.subList(2, one.size()));
     }
 
     private static List<String> digests(int first, String hashes) {
@@ -29,7 +35,7 @@ class SameSeedIT {
                         System.getProperty("java.class.path"),
                         Runs.class.getName(),
                         String.valueOf(first),
-                        "24")
+                        String.valueOf(LAST))
                 .limit(Duration.ofMinutes(5))
                 .succeed()
                 .lines()

@@ -32,7 +32,7 @@ class WholeNodesTest {
             return;
         }
         SeedRange seeds = SeedRange.of("nodes.seeds", 3, 30, 2000);
-        run(Long.getLong("nodes.first", Math.floorMod(Repetitions.seed(), 1L << 40) + seeds.offset()), seeds.count());
+        run(Long.getLong("nodes.first", seeds.first()), seeds.count());
     }
 
     @Test
@@ -44,7 +44,7 @@ class WholeNodesTest {
             return;
         }
         SeedRange seeds = SeedRange.of("nodes.database.seeds", 3, 30, 2000);
-        run(-Math.floorMod(Repetitions.seed(), 1L << 40) - seeds.end(), seeds.count());
+        run(-seeds.first() - seeds.count(), seeds.count());
     }
 
     /** A leader that is elected before it notices the restore freezes a configuration that all replicas know. */
@@ -124,7 +124,7 @@ class WholeNodesTest {
     @Tag(Repetitions.SAMPLED)
     void shouldGiveTheSameTranscriptForTheSameSeed() {
         SeedRange seeds = SeedRange.of("nodes.replays", 1, 4, 4);
-        for (long seed = 1 + seeds.offset(); seed <= seeds.end(); seed++) {
+        for (long seed = seeds.first(); seed < seeds.first() + seeds.count(); seed++) {
             Result one = Runs.run(seed);
             Result other = Runs.run(seed);
 

@@ -18,7 +18,7 @@ class RegisterSimulationTest {
     void shouldKeepEveryRegisterLinearizableWhateverFails() {
         long one = Long.getLong("register.seed", 0);
         SeedRange range = SeedRange.of("register.seeds", 5, 100, 3000);
-        long first = one != 0 ? one : Long.getLong("register.first", 1 + range.offset());
+        long first = one != 0 ? one : Long.getLong("register.first", range.first());
         long seeds = one != 0 ? 1 : range.count();
         Map<String, Integer> counts = new TreeMap<>();
         for (long seed = first; seed < first + seeds; seed++) {

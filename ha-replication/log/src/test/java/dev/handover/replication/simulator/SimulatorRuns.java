@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Many seeds, on all cores. System properties: {@code sim.seeds} how many (500; 2000 with {@code -Plong}), {@code
- * sim.steps} steps of each (2000), {@code sim.first} the first one (1), {@code sim.seed} only this one, {@code
+ * sim.steps} steps of each (2000), {@code sim.first} the first one (see {@link SeedRange}), {@code sim.seed} only this one, {@code
  * sim.failures} stop after so many failures (5).
  */
 final class SimulatorRuns {
@@ -52,7 +52,7 @@ final class SimulatorRuns {
         Long one = Long.getLong("sim.seed");
         SeedRange seeds = SeedRange.of("sim.seeds", 20, 500, 2000);
         return new SimulatorRuns(
-                one == null ? Long.getLong("sim.first", 1 + seeds.offset()) : one,
+                one == null ? Long.getLong("sim.first", seeds.first()) : one,
                 one == null ? seeds.count() : 1,
                 Long.getLong("sim.steps", 2000),
                 Integer.getInteger("sim.failures", 5));

@@ -59,9 +59,11 @@ class SimulatorTest {
 
     /** R30. {@code sim.leases.seeds} sets the number of worlds. */
     @Test
+    @Tag(Repetitions.TAG)
+    @Timeout(7200)
     void shouldKeepEveryInvariantWhereFollowersHaveLeases() {
         long seeds = Long.getLong("sim.leases.seeds", Repetitions.of(15, 1000));
-        long first = Long.getLong("sim.first", 1);
+        long first = Long.getLong("sim.first", Repetitions.firstSeed());
         for (long seed = first; seed < first + seeds; seed++) {
             assertThat(MutantHunt.WithFollowerLeases.run(seed, 2000).failure())
                     .as("seed %d", seed)

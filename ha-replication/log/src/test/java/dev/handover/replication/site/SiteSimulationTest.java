@@ -36,7 +36,7 @@ class SiteSimulationTest {
 
     @Test
     void shouldLoseOnlyWhatATakeOverHasShownAndEndWithOneLeader() {
-        long first = Long.getLong("site.first", 0);
+        long first = Long.getLong("site.first", Repetitions.firstSeed() - 1);
         Map<String, Integer> counts = new TreeMap<>();
         long end = first + Long.getLong("site.seeds", Repetitions.of(20, 300));
         for (long seed = first;

@@ -24,7 +24,7 @@ class ClusterSimulationTest {
 
     private static void forEachSeed(Consumer<GateWorld> history) {
         SeedRange seeds = SeedRange.of("register.seeds", 2, 10, 300);
-        for (long seed = 1 + seeds.offset(); seed <= seeds.end(); seed++) {
+        for (long seed = seeds.first(); seed < seeds.first() + seeds.count(); seed++) {
             try {
                 history.accept(new GateWorld(seed));
             } catch (RuntimeException | AssertionError e) {
