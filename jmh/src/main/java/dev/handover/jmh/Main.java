@@ -3,6 +3,7 @@ package dev.handover.jmh;
 import dev.handover.jmh.cluster.ClusterBenchmark;
 import dev.handover.jmh.cluster.FaultBenchmark;
 import dev.handover.jmh.elections.ElectionBenchmark;
+import dev.handover.jmh.elections.FiguresBenchmark;
 import dev.handover.jmh.groups.ManyGroups;
 import dev.handover.jmh.groups.ReadKinds;
 import dev.handover.jmh.shared.LargeMap;
@@ -16,7 +17,8 @@ import java.util.Arrays;
  * Entry point of the jar. {@code state} compares shared state with other systems, {@code web} compares stores of HTTP
  * sessions, {@code cluster} compares replicated logs, {@code groups} measures many groups on three nodes, {@code reads}
  * measures every kind of read, {@code snapshots} measures the cost of snapshots, {@code sites} measures two sites,
- * {@code elections} compares elections, and {@code shared} measures a large shared map. All other arguments are passed
+ * {@code elections} compares elections, {@code figures} checks the manual's failover times, and
+ * {@code shared} measures a large shared map. All other arguments are passed
  * to JMH.
  */
 public final class Main {
@@ -36,6 +38,8 @@ public final class Main {
             SiteBenchmark.main(Arrays.copyOfRange(arguments, 1, arguments.length));
         } else if (arguments.length > 0 && arguments[0].equals(ElectionBenchmark.COMMAND)) {
             ElectionBenchmark.main(Arrays.copyOfRange(arguments, 1, arguments.length));
+        } else if (arguments.length > 0 && arguments[0].equals(FiguresBenchmark.COMMAND)) {
+            FiguresBenchmark.main(Arrays.copyOfRange(arguments, 1, arguments.length));
         } else if (arguments.length > 0 && arguments[0].equals("groups")) {
             ManyGroups.main(Arrays.copyOfRange(arguments, 1, arguments.length));
         } else if (arguments.length > 0 && arguments[0].equals("reads")) {

@@ -2,6 +2,7 @@ package dev.handover.jmh.elections;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.election.LeaderElection;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.jobs.Jobs;
 import dev.handover.netty.NettyTransport;
@@ -10,6 +11,7 @@ import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.InputStreamReader;
 import java.io.Writer;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,16 +23,21 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.leader.LeaderLatch;
 import org.apache.curator.retry.ExponentialBackoffRetry;
 import org.apache.curator.utils.CloseableUtils;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * One instance, with the arguments {@code SYSTEM CONNECT_STRING DIRECTORY}. It takes a number of jobs from its standard
- * input, where 0 means one task that works all the time. Times are those of the monotonic clock, which all processes
- * of a host share.
+ * One instance, with the arguments {@code SYSTEM STORE CLUSTER DIRECTORY}. It takes its work from its standard input: a
+ * number of jobs, one task that works all the time, or {@link Writes}. Times are those of the monotonic clock, which
+ * all processes of a host share.
  */
 public final class Candidate {
 
     static final String LATCH = "latch";
+    static final String ELECTION = "election";
     static final String DISKS = "disks";
+    static final String DISPOSABLE = "disposable";
+    static final String DATABASE = "database";
+    static final String ONE_TASK = "0";
     static final int SESSION_MILLIS = 10_000;
 
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
@@ -39,30 +46,58 @@ public final class Candidate {
 
     /** Runs until its standard input ends. */
     public static void main(String[] arguments) throws Exception {
+        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
+            thread.getThreadGroup().uncaughtException(thread, failure);
+            Runtime.getRuntime().halt(1); // otherwise the benchmark would wait for an answer
+        });
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        if (arguments[0].equals(LATCH)) {
+        String system = arguments[0];
+        Writes writes = null;
+        if (system.equals(LATCH) || system.equals(ELECTION)) {
             System.out.println("= started");
             in.readLine();
-            latch(arguments[1]);
+            CuratorFramework client = CuratorFrameworkFactory.newClient(
+                    arguments[1], SESSION_MILLIS, SESSION_MILLIS, new ExponentialBackoffRetry(100, 3));
+            client.start();
+            if (system.equals(LATCH)) {
+                latch(client, "/" + arguments[2]);
+            } else {
+                election(client, "/" + arguments[2]);
+            }
         } else {
-            HaNode node = node(arguments[0].equals(DISKS), arguments[1], Path.of(arguments[2]));
+            long startNanos = System.nanoTime();
+            HaNode node = node(system, arguments[1], arguments[2], Path.of(arguments[3]));
             System.out.println("= started");
-            join(node, Integer.parseInt(in.readLine()));
+            String work = in.readLine();
+            if (Writes.WORK.equals(work)) {
+                writes = new Writes(node, startNanos, TIMEOUT);
+            } else {
+                join(node, Integer.parseInt(work));
+            }
         }
         System.out.println("= ready");
+        if (writes != null) {
+            writes.serve(in);
+        }
         in.transferTo(Writer.nullWriter());
         Runtime.getRuntime().halt(0);
     }
 
-    private static HaNode node(boolean hasDisk, String servers, Path directory) {
-        HaNode.Builder builder = hasDisk
+    private static HaNode node(String system, String store, String cluster, Path directory) {
+        HaNode.Builder builder = system.equals(DISKS)
                 ? HaNode.builder(NodeId.of(String.valueOf(directory.getFileName())))
                         .dataDirectory(directory)
                 : HaNode.builder().temporaryDirectory(directory);
-        return builder.configurationStore(ZooKeeperConfigurationStore.builder(servers)
-                        .sessionTimeout(Duration.ofMillis(SESSION_MILLIS))
-                        .build())
-                .transport(NettyTransport.listen("127.0.0.1", 0))
+        if (system.equals(DATABASE)) {
+            PGSimpleDataSource database = new PGSimpleDataSource();
+            database.setUrl(store);
+            builder.database(database, cluster);
+        } else {
+            builder.configurationStore(ZooKeeperConfigurationStore.builder(store + "/" + cluster)
+                    .sessionTimeout(Duration.ofMillis(SESSION_MILLIS))
+                    .build());
+        }
+        return builder.transport(NettyTransport.listen("127.0.0.1", 0))
                 .closeOnShutdown()
                 .start();
     }
@@ -81,14 +116,20 @@ public final class Candidate {
         }
     }
 
-    private static void latch(String servers) throws Exception {
-        CuratorFramework client = CuratorFrameworkFactory.newClient(
-                servers.substring(0, servers.indexOf('/')),
-                SESSION_MILLIS,
-                SESSION_MILLIS,
-                new ExponentialBackoffRetry(100, 3));
-        client.start();
-        LeaderLatch latch = new LeaderLatch(client, servers.substring(servers.indexOf('/')));
+    private static void election(CuratorFramework client, String path) throws Exception {
+        String name = "process-" + ProcessHandle.current().pid();
+        LeaderElection election = LeaderElection.builder(client, path)
+                .candidate(name)
+                .fastTakeOver(new InetSocketAddress("127.0.0.1", 0))
+                .start();
+        election.runWhileLeading(leading -> work(leading::isValid));
+        while (election.candidates().stream().noneMatch(one -> one.name().equals(name))) {
+            LockSupport.parkNanos(1_000_000);
+        }
+    }
+
+    private static void latch(CuratorFramework client, String path) throws Exception {
+        LeaderLatch latch = new LeaderLatch(client, path);
         latch.start();
         Thread worker = new Thread(() -> {
             try {

@@ -1,7 +1,6 @@
 package dev.handover.jmh.elections;
 
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
-import dev.handover.examples.harness.Jvm;
 import dev.handover.examples.harness.RunningJvm;
 import dev.handover.jmh.process.CommandLine;
 import dev.handover.jmh.process.Directories;
@@ -36,19 +35,9 @@ public final class ElectionBenchmark {
               --earlier  the libraries of another release, whose jobs on nodes with disks are measured, too""";
 
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
-    private static final String DISPOSABLE = "disposable";
-
-    private enum Fault {
-        STOP,
-        KILL,
-        PAUSE
-    }
 
     private final String servers;
     private final Path directory;
-    private final List<RunningJvm> running = new ArrayList<>();
-    private int started;
-    private int clusters;
 
     private ElectionBenchmark(String servers, Path directory) {
         this.servers = servers;
@@ -68,49 +57,20 @@ public final class ElectionBenchmark {
         String earlier = line.text("--earlier", "");
         line.checkAllTaken();
         Path directory = Directories.createIn(Directories.ofBenchmarks().resolve("elections"));
-        try (EmbeddedZooKeeper server = EmbeddedZooKeeper.builder()
-                .dataDirectory(directory.resolve("zookeeper"))
-                .tickTime(Duration.ofSeconds(2))
-                .start()) {
+        try (EmbeddedZooKeeper server = startZooKeeper(directory)) {
             server.awaitServing(TIMEOUT);
             ElectionBenchmark benchmark = new ElectionBenchmark(server.connectString(), directory);
-            try {
-                benchmark.compareFailovers(rounds);
-                benchmark.compareCosts(jobs, rest, earlier);
-            } finally {
-                benchmark.killAll();
-            }
+            benchmark.compareFailovers(rounds);
+            benchmark.compareCosts(jobs, rest, earlier);
         }
         Directories.delete(directory);
     }
 
-    private void killAll() {
-        running.forEach(RunningJvm::close);
-        running.clear();
-    }
-
-    private RunningJvm start(String system, String cluster, String libraries) throws IOException, InterruptedException {
-        String name = "instance-" + ++started;
-        String own = System.getProperty("java.class.path");
-        RunningJvm instance = new Jvm(name, Candidate.class.getName())
-                .options(List.of("-Xmx300m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"))
-                .classPath(libraries.isEmpty() ? own : libraries + File.pathSeparator + own)
-                .arguments(List.of(system, cluster, directory.resolve(name)))
-                .answers(text -> text.startsWith("= "))
-                .errorsTo(directory.resolve(name + ".log"))
+    static EmbeddedZooKeeper startZooKeeper(Path directory) throws Exception {
+        return EmbeddedZooKeeper.builder()
+                .dataDirectory(directory.resolve("zookeeper"))
+                .tickTime(Duration.ofSeconds(2))
                 .start();
-        running.add(instance);
-        instance.answer(TIMEOUT);
-        return instance;
-    }
-
-    /** Returns the rest of the next line that begins with this word. */
-    private static String await(RunningJvm instance, String word) throws IOException, InterruptedException {
-        for (String line = instance.answer(TIMEOUT); ; line = instance.answer(TIMEOUT)) {
-            if (line.startsWith("= " + word)) {
-                return line.substring(word.length() + 2).strip();
-            }
-        }
     }
 
     // ---- failovers
@@ -119,18 +79,19 @@ public final class ElectionBenchmark {
         Map<String, List<Double>> millis = new HashMap<>();
         for (int round = 0; round < rounds; round++) {
             for (Fault fault : Fault.values()) {
-                for (String system : List.of(DISPOSABLE, Candidate.LATCH)) {
-                    measure(system, fault, (row, nanos) -> millis.computeIfAbsent(
-                                    system + row, any -> new ArrayList<>())
-                            .add(nanos / 1e6));
-                    killAll();
+                for (String system : List.of(Candidate.DISPOSABLE, Candidate.LATCH)) {
+                    try (Instances cluster = new Instances(system, servers, directory)) {
+                        measure(cluster, fault, (row, nanos) -> millis.computeIfAbsent(
+                                        system + row, any -> new ArrayList<>())
+                                .add(nanos / 1e6));
+                    }
                 }
             }
         }
         if (rounds > 0) {
             System.out.println("| median (maximum) in ms | Handover | LeaderLatch | ratio |\n|---|---:|---:|---:|");
             for (String row : List.of("stop", "kill", "silent host", "overlap after that pause")) {
-                List<Double> own = millis.getOrDefault(DISPOSABLE + row, List.of()).stream()
+                List<Double> own = millis.getOrDefault(Candidate.DISPOSABLE + row, List.of()).stream()
                         .sorted()
                         .toList();
                 List<Double> peer = millis.getOrDefault(Candidate.LATCH + row, List.of()).stream()
@@ -152,34 +113,23 @@ public final class ElectionBenchmark {
         }
     }
 
-    private void measure(String system, Fault fault, BiConsumer<String, Long> result)
+    private static void measure(Instances cluster, Fault fault, BiConsumer<String, Long> result)
             throws IOException, InterruptedException {
-        String cluster = newCluster(system);
-        RunningJvm leader = start(system, cluster, "");
-        leader.send("0");
-        await(leader, "begin");
-        RunningJvm next = start(system, cluster, "");
-        next.send("0");
-        await(next, "ready");
+        cluster.add(Candidate.ONE_TASK);
+        RunningJvm leader = cluster.nextLeader().instance();
+        cluster.add(Candidate.ONE_TASK);
         // Sessions and pledges are renewed in periods, so the fault comes at a random moment of them.
         Thread.sleep(ThreadLocalRandom.current().nextLong(3000, 6500));
         long begun = System.nanoTime();
-        switch (fault) {
-            case STOP -> leader.terminate();
-            case KILL -> leader.kill();
-            case PAUSE -> leader.signal("STOP");
-        }
-        long continued = Long.parseLong(await(next, "begin"));
+        fault.applyTo(leader);
+        long continued = cluster.nextLeader().sinceNanos();
         result.accept(fault == Fault.PAUSE ? "silent host" : fault.name().toLowerCase(Locale.ROOT), continued - begun);
         if (fault == Fault.PAUSE) {
             long resumed = System.nanoTime();
             leader.signal("CONT");
-            result.accept("overlap after that pause", Math.max(0, Long.parseLong(await(leader, "end")) - resumed));
+            result.accept(
+                    "overlap after that pause", Math.max(0, Long.parseLong(Instances.await(leader, "end")) - resumed));
         }
-    }
-
-    private String newCluster(String system) {
-        return servers + "/" + system + "-" + ++clusters;
     }
 
     // ---- costs
@@ -189,7 +139,7 @@ public final class ElectionBenchmark {
             System.out.println("| " + jobs
                     + " jobs, for each of three instances | seconds until all are in sync | open"
                     + " files | KiB on disk | % of a core at rest |\n|---|---:|---:|---:|---:|");
-            measureCost("disposable", DISPOSABLE, "", jobs, restSeconds);
+            measureCost("disposable", Candidate.DISPOSABLE, "", jobs, restSeconds);
             measureCost("with disks", Candidate.DISKS, "", jobs, restSeconds);
             if (!earlier.isEmpty()) {
                 measureCost("the earlier release, with disks", Candidate.DISKS, earlier, jobs, restSeconds);
@@ -199,17 +149,20 @@ public final class ElectionBenchmark {
 
     private void measureCost(String row, String system, String libraries, int jobs, int restSeconds)
             throws IOException, InterruptedException {
-        String cluster = newCluster(system);
-        List<RunningJvm> three = List.of(
-                start(system, cluster, libraries),
-                start(system, cluster, libraries),
-                start(system, cluster, libraries));
+        try (Instances cluster = new Instances(system, servers, directory)) {
+            measureCost(row, cluster, libraries, jobs, restSeconds);
+        }
+    }
+
+    private static void measureCost(String row, Instances cluster, String libraries, int jobs, int restSeconds)
+            throws IOException, InterruptedException {
+        List<RunningJvm> three = List.of(cluster.start(libraries), cluster.start(libraries), cluster.start(libraries));
         long begun = System.nanoTime();
         for (RunningJvm instance : three) {
             instance.send(String.valueOf(jobs));
         }
         for (RunningJvm instance : three) {
-            await(instance, "ready");
+            Instances.await(instance, "ready");
         }
         double seconds = (System.nanoTime() - begun) / 1e9;
         TimeUnit.SECONDS.sleep(restSeconds);
@@ -217,7 +170,7 @@ public final class ElectionBenchmark {
         TimeUnit.SECONDS.sleep(restSeconds);
         double percent = (processorMillis(three) - before) / (restSeconds * 10.0 * three.size());
         try (Stream<Path> open = Files.list(Path.of("/proc/" + three.get(2).pid() + "/fd"));
-                Stream<Path> files = Files.walk(directory.resolve("instance-" + started))) {
+                Stream<Path> files = Files.walk(cluster.directoryOf(2))) {
             long kib = files.map(Path::toFile)
                             .filter(File::isFile)
                             .mapToLong(File::length)
@@ -226,7 +179,6 @@ public final class ElectionBenchmark {
             System.out.printf(
                     Locale.ROOT, "| %s | %.1f | %d | %d | %.1f |%n", row, seconds, open.count(), kib, percent);
         }
-        killAll();
     }
 
     private static long processorMillis(List<RunningJvm> instances) throws IOException {

@@ -1,4 +1,7 @@
-/** Compares elections on ZooKeeper with Curator's {@code LeaderLatch}, and measures what jobs cost at rest. */
+/**
+ * Measures failovers. {@code ElectionBenchmark} compares elections on ZooKeeper with Curator's {@code LeaderLatch}, and
+ * measures what jobs cost at rest. {@code FiguresBenchmark} compares failover times and losses with the manual.
+ */
 @NullMarked
 package dev.handover.jmh.elections;
 

@@ -57,7 +57,8 @@ class LargeStateIT extends ApplicationsOnPostgres {
 
         drawn = loadWithPartner();
         killAtOnce(running);
-        checkNext("all are killed at once", drawn, LEASE_MILLIS); // SlowDatabaseTest demands about 2 s
+        // SlowDatabaseTest demands the manual's 2 s in simulated time, and the benchmark "figures" measures them.
+        checkNext("all are killed at once", drawn, LEASE_MILLIS);
 
         drawn = loadWithPartner() + killWhileTableIsLocked();
         checkNext("all are killed while the table is locked", drawn, LEASE_MILLIS);
