@@ -77,6 +77,8 @@
     <!-- JVMs of tests live for minutes at most: the second compiler and the threads of G1 take more than they give. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn96m -XX:ReservedCodeCacheSize=240m -XX:ActiveProcessorCount=${handover.test.processors} ${handover.test.options}</argLine>
     <handover.test.options/>
+    <!-- Tests do not inherit these. A collector or heap size in them would conflict with that of a test or its children. -->
+    <handover.jvm.variables>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS</handover.jvm.variables>
     <!-- Processors that the JVMs of tests see, because users have more than the build, and the JDK uses other threads with
          fewer than three. -1: the real number. -->
     <handover.test.processors>8</handover.test.processors>
@@ -418,6 +420,7 @@
             <forkCount>${handover.test.forks}</forkCount>
             <groups>${handover.test.groups}</groups>
             <excludedGroups>${handover.test.excluded}</excludedGroups>
+            <excludedEnvironmentVariables>${handover.jvm.variables}</excludedEnvironmentVariables>
             <environmentVariables>
               <LC_ALL>C.UTF-8</LC_ALL><!-- with LC_ALL=C, Java 17 refuses the file names of some tests -->
             </environmentVariables>
@@ -442,6 +445,7 @@
             <forkCount>${handover.test.jvms}</forkCount>
             <groups>${handover.it.groups}</groups>
             <excludedGroups>${handover.it.excluded}</excludedGroups>
+            <excludedEnvironmentVariables>${handover.jvm.variables}</excludedEnvironmentVariables>
             <environmentVariables>
               <LC_ALL>C.UTF-8</LC_ALL><!-- with LC_ALL=C, Java 17 refuses the file names of some tests -->
             </environmentVariables>
@@ -938,7 +942,8 @@
         <handover.test.excluded/>
         <handover.test.long>true</handover.test.long>
         <handover.test.scale>1</handover.test.scale>
-        <argLine/>
+        <!-- Each mutant loads all classes again, so the optimizing compiler would take most of the time. -->
+        <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC ${handover.test.options}</argLine>
       </properties>
     </profile>
     <!-- mvn verify -Psoak [-Dhandover.soak.seconds=N]: SoakIT alone, for so long. -->

@@ -93,12 +93,5 @@
         <argLine>-XX:+UseSerialGC -Xmn256m ${handover.test.options}</argLine>
       </properties>
     </profile>
-    <!-- Each mutant loads all classes again, so here that compiler would take most of the time. -->
-    <profile>
-      <id>mutation</id>
-      <properties>
-        <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m ${handover.test.options}</argLine>
-      </properties>
-    </profile>
   </profiles>
 </project>

@@ -84,6 +84,14 @@ public final class Program {
         return this;
     }
 
+    /** Chooses a collector and a heap in the environment, as a user's shell may. They suit none of the small JVMs. */
+    public Program withConflictingJvmOptions() {
+        builder.command().removeAll(SHORT_LIVED);
+        List.of("MAVEN_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
+                .forEach(name -> env(name, "-XX:+UseG1GC -Xms512m"));
+        return this;
+    }
+
     public Program withoutEnv(String name) {
         builder.environment().remove(name);
         return this;

@@ -33,8 +33,10 @@ final class DevelopmentProcess {
         command.addAll(List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         command.addAll(program());
         command.addAll(List.of(files.directory().toString(), "0", DevelopmentZooKeeper.END_WHEN_IDLE));
-        return new ProcessBuilder(command)
-                .redirectErrorStream(true)
+        ProcessBuilder builder = new ProcessBuilder(command);
+        // These are meant for the application. Its collector, heap size or debug port would prevent the server's start.
+        List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS").forEach(builder.environment()::remove);
+        return builder.redirectErrorStream(true)
                 .redirectOutput(files.log().toFile())
                 .start();
     }

@@ -55,6 +55,7 @@ class DevelopmentZooKeeperTest {
         Path data = directory();
         Program instance = Program.java(DevelopmentZooKeeperTest.class, ServerProcess.LOGGING)
                 .with(data.toString())
+                .withConflictingJvmOptions()
                 .errorsTo(temporary.resolve("errors"));
         List<String> addresses;
         try (Child a = instance.start();

@@ -17,8 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The demo needs neither {@code /proc} nor JVM options that exist only on Linux. */
+/** The demo needs neither {@code /proc} nor JVM options that exist only on Linux, and runs in any shell. */
 @Tag(Tier.EXTENDED)
 class PortabilityIT {
     private static final String HUGE_PAGES = "-XX:+UseTransparentHugePages";
@@ -77,6 +78,18 @@ class PortabilityIT {
         String output = withoutProc("--stop", "--rounds", "1", "--writers", "2", "--plain")
                 .succeed();
         assertThat(output).contains("\"failed\":0,\"unknown\":0,", "\"lost\":0,\"duplicated\":0,\"pause_ms\":{");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"./demo", "\"$JAVA_HOME/bin/java\" -jar examples/demo/target/demo.jar"})
+    void shouldRunWhateverOptionsTheShellGivesToJvms(String command) {
+        String output = Program.bash(command + " --rounds 1 --writers 2 --plain")
+                .in(ROOT)
+                .env("JAVA_HOME", System.getProperty("java.home"))
+                .withConflictingJvmOptions()
+                .limit(Duration.ofMinutes(5))
+                .succeed();
+        assertThat(output).contains("\"lost\":0,\"duplicated\":0,");
     }
 
     /** Returns false also for a process that has ended and whose exit code is not collected yet. */

@@ -79,6 +79,8 @@ public final class Jvm {
         command.addAll(options);
         command.addAll(List.of("-cp", classPath, mainClass));
         command.addAll(arguments);
+        // A collector or heap size from the shell would conflict with the options above.
+        List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS").forEach(builder.environment()::remove);
         return new RunningJvm(name, builder.command(command).start(), isAnswer, errors);
     }
 }

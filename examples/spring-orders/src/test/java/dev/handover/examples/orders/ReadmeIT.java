@@ -37,7 +37,7 @@ class ReadmeIT {
                     .under(network.on("laptop"))
                     .errorsTo(directory.resolve("shell.log"))
                     .env("JAVA_HOME", System.getProperty("java.home"))
-                    .env("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1") // no collector: Maven has its own
+                    .withConflictingJvmOptions()
                     .withoutEnv("SPRING_DATASOURCE_URL")
                     .limit(Duration.ofMinutes(5))
                     .succeed()

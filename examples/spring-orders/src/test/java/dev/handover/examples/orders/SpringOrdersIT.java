@@ -40,9 +40,9 @@ class SpringOrdersIT {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void shouldPassTheTourOfTheDemoWithoutHaproxy() {
         assertThat(Program.bash("PATH=$(tr : '\\n' <<< \"$PATH\" | grep -v sbin | paste -sd :) ../../demo tour")
+                        .withConflictingJvmOptions()
                         .env("JAVA_HOME", System.getProperty("java.home"))
                         .limit(Duration.ofMinutes(9))
                         .succeed())
