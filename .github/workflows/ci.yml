@@ -18,7 +18,7 @@ jobs:
       - id: list
         run: |
           stages=gate
-          [ "$GITHUB_EVENT_NAME" != schedule ] || stages=$(.ci/run --list all | sed 's/ kubernetes//')
+          [ "$GITHUB_EVENT_NAME" != schedule ] || stages=$(.ci/run --list all nightly | sed 's/ kubernetes//')
           echo "stages=[\"${stages// /\",\"}\"]" >> "$GITHUB_OUTPUT"
   stage:
     name: ${{ matrix.stage }}

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The jar as a user starts it. */
-@Tag(Tier.EXTENDED)
+@Tag(Tier.LONG)
 class BenchmarksJarIT {
     static final String JAR =
             ProjectFiles.ROOT.resolve("jmh/target/benchmarks.jar").toString();
@@ -25,7 +25,6 @@ class BenchmarksJarIT {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void shouldLetClustersTakeTurnsAndKillTheirLeaders(@TempDir Path directory) throws Exception {
         String options = "cluster --systems handover,aeron --windows 8 --warm 1 --rounds 2 --slice 200 --kills 1";
 
@@ -37,7 +36,6 @@ class BenchmarksJarIT {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void shouldWriteTheReleasedJson(@TempDir Path directory) {
         String options = "cluster --systems handover --windows 8 --warm 1 --seconds 1 --take-overs 1 --wide 1";
 
@@ -51,7 +49,6 @@ class BenchmarksJarIT {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void shouldMeasureWhatSnapshotsCost(@TempDir Path directory) throws Exception {
         assertThat(java(directory, "snapshots", "install", "8", "200", "1", "1"))
                 .containsPattern("without +[0-9]+ ")
@@ -65,7 +62,6 @@ class BenchmarksJarIT {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void shouldMeasureTwoSites(@TempDir Path directory) throws Exception {
         String options = "sites --rate 500 --seconds 1 --cost 2 --outage 1 --switches 2 --take-overs 1";
 

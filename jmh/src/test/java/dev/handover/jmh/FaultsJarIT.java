@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command {@code faults} as a user starts it. The command itself fails if a fault has affected nothing. */
-@Tag(Tier.EXTENDED)
+@Tag(Tier.LONG)
 class FaultsJarIT {
     @Test
     void shouldMeasureFaultsAndLoseNothing(@TempDir Path directory) throws Exception {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands {@code state} and {@code web} as a user starts them. They fail if a call fails or a count is wrong. */
-@Tag(Tier.EXTENDED)
+@Tag(Tier.LONG)
 class StateJarIT {
     private static final String RATIO = "[0-9.,∞]+ \\([0-9.,∞]+–[0-9.,∞]+\\)";
 
@@ -38,7 +38,6 @@ class StateJarIT {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void shouldRunEveryWorkloadOnEverySystem() {
         String page = state("--systems disposable,disks,leases,cp,imap,redis-memory,redis,table --first 0 --kills 1"
                 + " --work put,counter,get,mixed,compute,lock,get-local,compute-own,lock-own");
@@ -52,7 +51,6 @@ class StateJarIT {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void shouldCompareALoneInstanceWithATable() {
         String page = state("--systems disposable,table --instances 1 --work put --first 0 --kills 0");
 
@@ -60,7 +58,6 @@ class StateJarIT {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void shouldCompareWriteThroughAndStandbysWithTheDefaults() {
         String page = state("--systems disposable,write-through,standbys --work counter --first 0 --kills 0");
 
@@ -71,7 +68,6 @@ class StateJarIT {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void shouldCompareStoresOfSessions() {
         String page = Program.java("-jar", BenchmarksJarIT.JAR, "web", "--jvm", String.join(" ", Program.SHORT_LIVED))
                 .with("--threads 2 --warm 0 --rounds 1 --slice 500".split(" "))
@@ -83,7 +79,6 @@ class StateJarIT {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void shouldMeasureSixInstancesWithARoundTrip() {
         String script = Path.of("with-round-trip").toAbsolutePath().toString();
         String page = Program.of(script, "20000", Program.JAVA, "-jar", BenchmarksJarIT.JAR, "state")

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * machine that needs longer to restart an instance, the next kill waits for that. Logs are in {@code target/kills}.
  */
 @Tag(Repetitions.TAG)
-@Tag(Tier.EXTENDED)
+@Tag(Tier.LONG)
 class KillsIT {
     private static final Duration PERIOD = Duration.ofSeconds(10);
     /** More than the cache holds: each has 16 kB. */

@@ -2,12 +2,15 @@ package dev.handover.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.ProjectFiles;
 import dev.handover.Tier;
+import dev.handover.harness.Child;
 import dev.handover.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,6 +24,10 @@ class BuildScriptsTest {
 
     @TempDir
     Path project;
+
+    /** Has what is outside of the checkout: doubles of programs, the lock, and the stages that have passed. */
+    @TempDir
+    Path machine;
 
     @Test
     void shouldListAllMissingProgramsInOneMessage() {
@@ -85,24 +92,90 @@ class BuildScriptsTest {
 
         assertThat(result.exitCode()).as(result.output()).isEqualTo(1);
         assertThat(summary(result)).containsSubsequence("build: FAILED", "first: passed", "readme: passed");
-        assertThat(result.output()).contains("mvn verify\n");
+        assertThat(result.output()).contains("mvn verify -Dhandover.test.options=-Duser.language=tr");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, passed", "1, FAILED"})
+    @Tag(Tier.EXTENDED)
+    void shouldJudgeWithFixedSeedsAndByTheFigures(int codeOfBenchmark, String outcome) throws IOException {
+        program("java", "[ $1 = -jar ] || exec '" + Program.JAVA + "' \"$@\"; echo '| 65 |'; exit " + codeOfBenchmark);
+        Program.Result result = passingCi("all").run();
+        assertThat(result.exitCode()).as(result.output()).isEqualTo(codeOfBenchmark);
+        assertThat(summary(result))
+                .contains("extended: passed", "matrix: passed", "mutations: passed", "figures: " + outcome, "| 65 |");
+        assertThat(result.output()).doesNotContain("-Dseed", "-Plong");
     }
 
     @Test
-    void shouldRunAllOtherStagesWithTheGivenProperties() throws IOException {
-        Program.Result result = runCi("extended", "", 0, "all", "-Dhandover.test.scale=2");
+    @Tag(Tier.EXTENDED)
+    void shouldSearchAtNightAndNameTheSeed() throws IOException {
+        assertThat(passingCi("nightly", "-Dhandover.test.scale=2").succeed())
+                .contains("kubernetes: passed")
+                .containsPattern("-Plong .* (-Dseed=\\d+ -Dhandover.test.scale=2)(?s).*== Summary.*.ci/run \\1 long");
+    }
 
-        assertThat(result.exitCode()).as(result.output()).isZero();
-        assertThat(summary(result))
-                .contains("extended: passed", "matrix: passed", "mutations: passed", "kubernetes: passed");
-        assertThat(result.output()).containsPattern("mvn verify -Plong .* -Dhandover.test.scale=2");
+    @Test
+    @Tag(Tier.EXTENDED)
+    void shouldResumeWithTheStagesThatHaveNotPassedLastTime() throws IOException {
+        passingCi("system").succeed();
+        assertThat(runCi("system", "<failure/>", 1, "release", "system").exitCode())
+                .isEqualTo(1);
+        assertThat(passingCi("--resume", "release", "system").succeed())
+                .containsSubsequence("== Summary", "release: LEFT OUT", "system: passed", "== PASSED")
+                .doesNotContain("Stage release");
+    }
+
+    @Test
+    @Tag(Tier.EXTENDED)
+    void shouldResumeOnlyWithTheSameFilesAndProperties() throws IOException {
+        passingCi("release").succeed();
+        assertThat(passingCi("--resume", "release", "-Dseed=2").succeed()).contains("Stage release");
+        Files.writeString(project.resolve("New.java"), "");
+        assertThat(passingCi("--resume", "release").succeed()).contains("Stage release");
+
+        assertThat(passingCi("system")
+                        .env("DURING_MAVEN", "echo edit > New.java")
+                        .succeed())
+                .contains("CHANGED");
+        Files.writeString(project.resolve("New.java"), "");
+        assertThat(passingCi("--resume", "release", "system").succeed()).contains("release: LEFT OUT", "Stage system");
+    }
+
+    @Test
+    @Tag(Tier.EXTENDED)
+    void shouldLetASecondRunWaitUntilTheFirstHasEnded() throws IOException {
+        Program endless = passingCi("system").env("DURING_MAVEN", "tail -f /dev/null");
+        Program resumed = passingCi("--resume", "system");
+        try (Child first = endless.start()) {
+            first.awaitLine("mvn verify");
+            try (Child second = resumed.start()) {
+                second.awaitLine("Waiting for another run");
+                Await.until("the second run blocks", () -> second.handle()
+                        .children()
+                        .anyMatch(child -> child.info().commandLine().orElse("").endsWith("flock 9")));
+                first.terminate();
+                assertThat(first.awaitExit()).isEqualTo(130);
+                assertThat(second.awaitExit()).isZero();
+                assertThat(second.output()).contains("system: passed");
+            }
+        }
+    }
+
+    @Test
+    void shouldStartMavenWithTheCollectorOfTheShell() {
+        assertThat(Program.of("mvn", "--version")
+                        .in(ProjectFiles.ROOT)
+                        .withConflictingJvmOptions()
+                        .succeed())
+                .contains("Apache Maven");
     }
 
     @ParameterizedTest
     @CsvSource({"0, false", "128, true"})
     void shouldLeaveOutTheUpgradeOnlyWithoutHistoryAndSaySo(int codeOfGit, boolean isLeftOut) throws IOException {
         script("system-tests/compatibility/src/test/resources/released/v1/commit.txt", "");
-        script("bin/git", "exit " + codeOfGit);
+        program("git", "exit " + codeOfGit);
 
         Program.Result result = runCi("", 0);
 
@@ -126,15 +199,25 @@ class BuildScriptsTest {
         return runCi("system", outcome, exitCode);
     }
 
-    /** Runs a copy of the script with a double of Maven, which has one test with this outcome in this profile. */
     private Program.Result runCi(String profile, String outcome, int exitCode, String... stages) throws IOException {
+        return ci(profile, outcome, exitCode, stages).run();
+    }
+
+    private Program passingCi(String... arguments) throws IOException {
+        return ci("none", "", 0, arguments);
+    }
+
+    /** Returns a copy of the script with a double of Maven, which has one test with this outcome in this profile. */
+    private Program ci(String profile, String outcome, int exitCode, String... stages) throws IOException {
         script("system-tests/prerequisites", "echo /jdk");
         script(".ci/try-release", ":");
-        script(
-                "bin/mvn",
+        Files.writeString(project.resolve(".gitignore"), "target/\n");
+        program(
+                "mvn",
                 """
                 case "$*" in *-P%s*) outcome='%s' code=%d ;; *) outcome= code=0 ;; esac
                 echo "mvn $*"
+                eval "$DURING_MAVEN"
                 mkdir -p target/surefire-reports
                 report=target/surefire-reports/TEST-SomeIT.xml
                 echo "<testsuite><testcase classname='SomeIT' name='a' time='7'>$outcome</testcase></testsuite>" > $report
@@ -143,12 +226,18 @@ class BuildScriptsTest {
                 """
                         .formatted(profile, outcome, exitCode));
         for (String file : List.of(".ci/run", ".ci/Reports.java")) {
-            Files.copy(ProjectFiles.ROOT.resolve(file), project.resolve(file));
+            Files.copy(ProjectFiles.ROOT.resolve(file), project.resolve(file), StandardCopyOption.REPLACE_EXISTING);
         }
         return Program.of("bash", project.resolve(".ci/run").toString())
                 .with(stages)
-                .firstInPath(project.resolve("bin"))
-                .run();
+                .env("CI_LOCK", machine.resolve("lock").toString())
+                .env("CI_PASSED", machine.resolve("passed").toString())
+                .withoutEnv("JAVA_HOME")
+                .firstInPath(machine.resolve("bin"));
+    }
+
+    private void program(String name, String commands) throws IOException {
+        script(machine.resolve("bin").resolve(name).toString(), commands);
     }
 
     private void script(String name, String commands) throws IOException {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 @Tag(Tier.SYSTEM)
-@Tag(Tier.EXTENDED)
+@Tag(Tier.LONG)
 class LargeMapTest {
     @Test
     void shouldMeasureAndLeaveNoFiles(@TempDir Path directory) throws Exception {

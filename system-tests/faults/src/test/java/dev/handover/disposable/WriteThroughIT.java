@@ -20,7 +20,8 @@ class WriteThroughIT extends ApplicationsOnPostgres {
     }
 
     @Test
-    @Tag(Tier.LONG)
+    @Tag(Tier.EXTENDED)
+    @Tag(Repetitions.TAG)
     void shouldLoseNothingInManyKills() throws IOException {
         killAll(Integer.getInteger("handover.kills", Repetitions.of(2, 30)));
     }
@@ -38,7 +39,8 @@ class WriteThroughIT extends ApplicationsOnPostgres {
     }
 
     @Test
-    @Tag(Tier.LONG)
+    @Tag(Tier.EXTENDED)
+    @Tag(Repetitions.TAG)
     void shouldLoseNoWriteOfSixteenThreads() throws IOException {
         writeConcurrentlyAndKill(startInSync(3, WRITE_THROUGH));
     }

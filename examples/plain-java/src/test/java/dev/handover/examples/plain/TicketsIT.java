@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What the README says: the leader is killed and stopped, the others go on without a failure, and it comes back. */
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Tag(Tier.EXTENDED)
+@Tag(Tier.LONG)
 class TicketsIT {
     private static final Pattern DREW = Pattern.compile("(\\w) drew ticket (\\d+); leader (\\w)");
     private static final Pattern STARTED = Pattern.compile("(\\w) is process (\\d+)");

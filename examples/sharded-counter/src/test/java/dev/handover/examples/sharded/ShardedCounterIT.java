@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Real processes: one is killed, and a new one comes. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Tag(Tier.EXTENDED)
+@Tag(Tier.LONG)
 class ShardedCounterIT {
     @Test
     void shouldShareTheLoadAndLoseNothingWhenAnInstanceIsKilledAndAnotherComes() throws Exception {
