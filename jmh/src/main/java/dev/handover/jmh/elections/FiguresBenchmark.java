@@ -18,7 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** Measures each {@link Figure}, prints a Markdown table, and ends with 1 if a median is far worse than the manual's. */
+/** Measures each {@link Figure}, prints a table, and ends with 1 if a median is far worse than the manual's. */
 @SuppressWarnings("deprecation") // the embedded ZooKeeper keeps working
 public final class FiguresBenchmark {
 
@@ -30,8 +30,8 @@ public final class FiguresBenchmark {
               --rounds   faults for each figure
             Ends with 1 if a median is above its limit. Needs PostgreSQL's programs.""";
 
-    /** The time between an instance's start and a fault, in which its compiler becomes quiet. */
-    private static final long CALM_MILLIS = 1000;
+    /** The time between an instance's start and a fault, in which it warms up. After 1 s, a failover is slower. */
+    private static final long CALM_MILLIS = 3000;
 
     private final String zooKeeper;
     private final String database;
@@ -78,8 +78,9 @@ public final class FiguresBenchmark {
         handover.put(Figure.ZOOKEEPER_STOP, failovers(Candidate.DISPOSABLE, Fault.STOP));
         latch.put(Figure.ZOOKEEPER_STOP, failovers(Candidate.LATCH, Fault.STOP));
         handover.put(Figure.ZOOKEEPER_KILL, failovers(Candidate.DISPOSABLE, Fault.KILL));
-        handover.put(Figure.ELECTION_KILL, failovers(Candidate.ELECTION, Fault.KILL));
+        handover.put(Figure.ELECTION_KILL, electionFailovers());
         handover.put(Figure.WRITE_GAP, writeGaps());
+        handover.put(Figure.LONE_RESTART, loneRestarts());
     }
 
     /** These wait for leases and sessions most of the time, so their waits overlap. */
@@ -101,7 +102,6 @@ public final class FiguresBenchmark {
             var onZooKeeper = threads.submit(() -> failovers(Candidate.DISPOSABLE, Fault.PAUSE));
             var latchKilled = threads.submit(() -> failovers(Candidate.LATCH, Fault.KILL));
             var latchPaused = threads.submit(() -> failovers(Candidate.LATCH, Fault.PAUSE));
-            handover.put(Figure.LONE_RESTART, loneRestarts());
             handover.put(Figure.JOB_SILENCE, job.get());
             handover.put(Figure.ZOOKEEPER_SILENCE, onZooKeeper.get());
             latch.put(Figure.ZOOKEEPER_KILL, latchKilled.get());
@@ -131,8 +131,21 @@ public final class FiguresBenchmark {
         return new Instances(system, system.equals(Candidate.DATABASE) ? database : zooKeeper, directory);
     }
 
-    /** Returns the times until the work continues. As in the manual, a database has three instances, ZooKeeper two. */
+    /** Each round has its own election, because killed candidates stay listed for a session, and delay the next one. */
+    private List<Long> electionFailovers() throws IOException, InterruptedException {
+        List<Long> millis = new ArrayList<>();
+        for (int round = 0; round < rounds; round++) {
+            millis.addAll(failovers(Candidate.ELECTION, Fault.KILL, 1));
+        }
+        return millis;
+    }
+
     private List<Long> failovers(String system, Fault fault) throws IOException, InterruptedException {
+        return failovers(system, fault, rounds);
+    }
+
+    /** Returns the times until the work continues. As in the manual, a database has three instances, ZooKeeper two. */
+    private List<Long> failovers(String system, Fault fault, int faults) throws IOException, InterruptedException {
         List<Long> millis = new ArrayList<>();
         try (Instances cluster = cluster(system)) {
             cluster.add(Candidate.ONE_TASK);
@@ -140,7 +153,7 @@ public final class FiguresBenchmark {
             if (system.equals(Candidate.DATABASE)) {
                 cluster.add(Candidate.ONE_TASK);
             }
-            for (int round = 0; round < rounds; round++) {
+            for (int round = 0; round < faults; round++) {
                 cluster.add(Candidate.ONE_TASK);
                 Thread.sleep(CALM_MILLIS);
                 try (RunningJvm victim = cluster.latest(leader).instance()) {
@@ -166,7 +179,7 @@ public final class FiguresBenchmark {
                 RunningJvm writer = cluster.add(Writes.WORK);
                 cluster.add(Writes.WORK);
                 writer.send("longest-gap");
-                Thread.sleep(CALM_MILLIS);
+                Thread.sleep(Writes.GAP_TRIAL.toMillis() / 2);
                 leader.kill();
                 millis.add(answer(writer, "longest-gap"));
             }

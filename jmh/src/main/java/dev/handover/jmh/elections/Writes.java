@@ -16,6 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 final class Writes {
 
     static final String WORK = "writes";
+    static final Duration GAP_TRIAL = Duration.ofSeconds(2);
 
     private static final String LAST_WRITE = "last write";
     private static final int DOCUMENTS = 100;
@@ -39,7 +40,7 @@ final class Writes {
             long nanos =
                     switch (command) {
                         case "start-up" -> servesAfterNanos;
-                        case "longest-gap" -> writeFor(Duration.ofSeconds(2));
+                        case "longest-gap" -> writeFor(GAP_TRIAL);
                         case "load" -> load();
                         case "last-write" ->
                             Long.parseLong(Objects.requireNonNull(map.get(LAST_WRITE), "all writes are lost"));
