@@ -5,7 +5,7 @@ import dev.handover.Tier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag(Tier.EXTENDED)
+@Tag(Tier.LONG)
 class ReplacementsIT {
 
     @Test

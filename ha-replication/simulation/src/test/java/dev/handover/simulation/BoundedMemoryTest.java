@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** A node that runs on while the others come and go keeps neither objects nor timers for what is over. */
 @Tag(Tier.SYSTEM)
-@Tag(Tier.EXTENDED)
+@Tag(Tier.LONG)
 class BoundedMemoryTest {
 
     private static final int ROUNDS = 60;

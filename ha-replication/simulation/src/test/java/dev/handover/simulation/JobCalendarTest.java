@@ -38,7 +38,7 @@ class JobCalendarTest {
 
     @ParameterizedTest
     @CsvSource({"1, false", "2, false", "3, true"})
-    @Tag(Tier.EXTENDED)
+    @Tag(Tier.LONG)
     void shouldAccountForEachRunOfAMonthOfBusyNights(int instances, boolean hasFaults) {
         long first = Long.getLong("jobs.seed", 1);
         for (int i = 0; i < Integer.getInteger("jobs.seeds", Repetitions.of(1, 10)); i++) {

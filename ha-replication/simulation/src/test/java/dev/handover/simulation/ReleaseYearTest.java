@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag(Tier.SYSTEM)
 @Tag(Repetitions.TAG)
-@Tag(Tier.EXTENDED)
+@Tag(Tier.LONG)
 class ReleaseYearTest {
     private ColouredFleet fleet;
     private RandomGenerator random;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
  * Lincheck judges maps, counters and transactions across three nodes. It runs in JVMs of its own, because it
  * instruments their classes.
  */
-@Tag(Tier.EXTENDED)
+@Tag(Tier.LONG)
 class LincheckIT {
     private static final Duration LIMIT = Duration.ofMinutes(10);
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Real processes of two versions, in short form. */
 @Timeout(180)
-@Tag(Tier.EXTENDED)
+@Tag(Tier.LONG)
 class DrillIT {
     @Test
     void shouldSwitchAndBeTakenBackWithoutAFailedRequest() throws Exception {
@@ -36,7 +36,6 @@ class DrillIT {
     }
 
     @Test
-    @Tag(Tier.LONG)
     void shouldRollBackAVersionThatIsSlower() throws Exception {
         List<String> lines =
                 run("--switches", "1", "--clients", "16", "--bake-ms", "2000", "--warm-ms", "1500", "--slow-ms", "300");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles the sources of the directory above with the dependencies of this one, and runs them against Redis. */
-@Tag(Tier.EXTENDED)
+@Tag(Tier.LONG)
 class RedisIT {
     /** Without the tests' own classes, which configure the logging. */
     private static final String CLASS_PATH = Stream.of(

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the libraries are compiled once. Only the ports differ.
  */
 @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Tag(Tier.EXTENDED)
+@Tag(Tier.LONG)
 class GettingStartedIT {
     private static final Pattern STEP = Pattern.compile(
             "(?:Save this as `([^`]+)`[^\\n]*:\\n\\n)?```(?:sh|xml|java|properties)\\n(.*?)```", Pattern.DOTALL);

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag(Tier.EXTENDED)
 class SpringOrdersIT {
     @Test
+    @Tag(Tier.LONG)
     void shouldPassTheTourOnPostgres(@TempDir Path directory) throws Exception {
         try (PostgresServer database = new PostgresServer(directory);
                 Company company = new Company(directory, false)) {

@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Many seeds, on all cores. System properties: {@code sim.seeds} how many (500; 2000 with {@code -Plong}), {@code
- * sim.steps} steps of each (2000), {@code sim.first} the first one (see {@link SeedRange}), {@code sim.seed} only this one, {@code
- * sim.failures} stop after so many failures (5).
+ * sim.steps} steps of each (2000), {@code sim.first} the first one (see {@link SeedRange}), {@code sim.seed}
+ * only this one, {@code sim.failures} stop after so many failures (5).
  */
 final class SimulatorRuns {
     private static final int SHOWN = 200;

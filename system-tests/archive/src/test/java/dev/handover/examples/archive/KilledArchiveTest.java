@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 @Tag(Tier.SYSTEM)
-@Tag(Tier.EXTENDED)
+@Tag(Tier.LONG)
 class KilledArchiveTest {
     private static final int ROUNDS = Integer.getInteger("handover.archive.kills", 3);
     private static final Duration SOON = Duration.ofSeconds(120);
