@@ -2,12 +2,12 @@ package dev.handover.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.handover.MutationFindings;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
-import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -34,8 +35,11 @@ class NodeMutationTest {
 
     private static final long SEEDS = Long.getLong("nodes.mutation.seeds", 1000);
 
-    /** The failures of months without a mutation, by their seeds. */
-    private static final Map<Long, String> CALENDARS = new ConcurrentHashMap<>();
+    /** The runs without a mutation. Several mutations share a seed, which runs only once. */
+    private static final Map<String, FutureTask<String>> CONTROLS = new ConcurrentHashMap<>();
+
+    /** The unchanged classes. Each worker has its own copy, so that two of these runs can be in progress. */
+    private static final ThreadLocal<ClassLoader> ORIGINAL = ThreadLocal.withInitial(NodeMutationTest::loadAgain);
 
     private static List<NodeMutation> all() {
         return Stream.of(
@@ -89,33 +93,38 @@ class NodeMutationTest {
     /** Returns the first failure of a seed that passes without the mutation; empty if there is none. */
     private static String hunt(NodeMutation mutation, MutationFindings findings, Path classes) throws Exception {
         compile(mutation, Files.createDirectories(classes));
-        List<URL> urls = new ArrayList<>(List.of(classes.toUri().toURL()));
-        for (String element : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-            urls.add(Path.of(element).toUri().toURL());
-        }
+        String workload = mutation.needs().getName();
         String found;
-        // Everything is loaded again, because a world takes over the loggers.
-        try (URLClassLoader loader =
-                new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-            Method failureOf = loader.loadClass(Runs.class.getName()).getMethod("failureOf", long.class, String.class);
-            found = findings.hunt(mutation.name(), seedsFor(mutation), seed -> (String) failureOf.invoke(
-                    null, Long.parseLong(seed), mutation.needs().getName()));
+        try (URLClassLoader loader = loadAgain(classes)) {
+            found = findings.hunt(
+                    mutation.name(), seedsFor(mutation), seed -> failureOf(loader, Long.parseLong(seed), workload));
         }
         if (!found.isEmpty()) {
             long seed = Long.parseLong(found.substring("seed ".length(), found.indexOf(':')));
-            if (mutation.needs() == JobCalendar.class) {
-                assertThat(CALENDARS.computeIfAbsent(seed, JobCalendar::failureOf))
-                        .as("without %s", mutation)
-                        .isEmpty();
-                return found;
-            }
-            synchronized (Runs.class) {
-                assertThat(Runs.run(seed).failure())
-                        .as("seed %d without %s", seed, mutation)
-                        .isNull();
-            }
+            FutureTask<String> control = new FutureTask<>(() -> failureOf(ORIGINAL.get(), seed, workload));
+            FutureTask<String> shared = CONTROLS.computeIfAbsent(
+                    (mutation.needs() == JobCalendar.class ? "month " : "world ") + seed, key -> control);
+            shared.run();
+            assertThat(shared.get()).as("without %s", mutation).isEmpty();
         }
         return found;
+    }
+
+    /** Loads all classes again, because a world takes over the loggers. Those in {@code first} hide the others. */
+    private static URLClassLoader loadAgain(Path... first) {
+        URL[] urls = Stream.concat(
+                        Stream.of(first),
+                        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                                .map(Path::of))
+                .map(path -> assertDoesNotThrow(() -> path.toUri().toURL()))
+                .toArray(URL[]::new);
+        return new URLClassLoader(urls, ClassLoader.getPlatformClassLoader());
+    }
+
+    private static String failureOf(ClassLoader loader, long seed, String workload) throws Exception {
+        return (String) loader.loadClass(Runs.class.getName())
+                .getMethod("failureOf", long.class, String.class)
+                .invoke(null, seed, workload);
     }
 
     /** Seeds are negative for a procedure that needs disposable instances. */
