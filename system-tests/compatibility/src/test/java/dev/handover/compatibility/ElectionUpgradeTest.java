@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** An election of a release on ZooKeeper during an upgrade. Its leaders have a store lease from preview 8 on. */
 @Timeout(400)
 @ParameterizedClass
-@MethodSource("dev.handover.compatibility.Release#withOperations")
+@MethodSource("dev.handover.compatibility.Release#startedWithOperations")
 @Tag(Tier.OLD_RELEASES)
 @SuppressWarnings("deprecation") // the embedded ZooKeeper keeps working
 class ElectionUpgradeTest {

@@ -34,15 +34,26 @@ record Release(String name) {
     /** The first one. Its nodes do not know what later ones do about two processes with one id. */
     static final Release FIRST = new Release("preview-1");
 
-    /** The tag of a system test that runs with the last release, and with all in the matrix tier. */
+    /** The tag of a system test that runs with the last release, and with further ones in the matrix tier. */
     static final String EACH = "each-release";
 
     /** The tag of a test of the gate that calls {@link #jar}, and so needs the git history. */
     static final String BUILT = "built-release";
 
-    /** Returns the releases whose nodes and data this tier tests. */
+    /** Returns the releases whose stored data this tier opens. */
     static List<Release> tested() throws IOException {
         return Tier.isMatrix() ? all() : List.of(last());
+    }
+
+    /**
+     * Returns the releases whose nodes this tier runs beside today's. Each costs minutes, so those between the first and
+     * the last one need {@code -Dhandover.test.releases=all}, as at night.
+     */
+    static List<Release> started() throws IOException {
+        if (!Tier.isMatrix()) {
+            return List.of(last());
+        }
+        return "all".equals(System.getProperty("handover.test.releases")) ? all() : List.of(FIRST, last());
     }
 
     static Release last() throws IOException {
@@ -90,36 +101,44 @@ record Release(String name) {
 
     /** Returns the releases from preview 3 on. */
     static List<Release> withVoters() throws IOException {
-        return tested().stream()
-                .filter(release -> !beforeVoters().contains(release))
-                .toList();
+        return since(3, tested());
+    }
+
+    static List<Release> startedWithVoters() throws IOException {
+        return since(3, started());
     }
 
     /** Returns the releases from preview 4 on, which have disposable instances, HTTP sessions and caches. */
     static List<Release> withDatabase() throws IOException {
-        return withVoters().stream()
-                .filter(release -> !release.name.equals("preview-3"))
-                .toList();
+        return since(4, tested());
+    }
+
+    static List<Release> startedWithDatabase() throws IOException {
+        return since(4, started());
     }
 
     /** Returns the releases from preview 5 on, which have marks, written-through rows and MySQL. */
-    static List<Release> withWriteThrough() throws IOException {
-        return withDatabase().stream()
-                .filter(release -> !release.name.equals("preview-4"))
-                .toList();
+    static List<Release> startedWithWriteThrough() throws IOException {
+        return since(5, started());
     }
 
     /** Returns the releases from preview 6 on, whose schedules belong to the cluster and whose colours cover jobs. */
-    static List<Release> withSchedules() throws IOException {
-        return withWriteThrough().stream()
-                .filter(release -> !release.name.equals("preview-5"))
-                .toList();
+    static List<Release> startedWithSchedules() throws IOException {
+        return since(6, started());
     }
 
     /** Returns the releases from preview 7 on, which record wanted versions, job runs and restores. */
     static List<Release> withOperations() throws IOException {
-        return withSchedules().stream()
-                .filter(release -> !release.name.equals("preview-6"))
+        return since(7, tested());
+    }
+
+    static List<Release> startedWithOperations() throws IOException {
+        return since(7, started());
+    }
+
+    private static List<Release> since(int preview, List<Release> releases) {
+        return releases.stream()
+                .filter(release -> Integer.parseInt(release.name.substring("preview-".length())) >= preview)
                 .toList();
     }
 

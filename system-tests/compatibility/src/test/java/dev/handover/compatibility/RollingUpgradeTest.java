@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Three nodes of an earlier release are upgraded one after the other, and go back, while a client writes. */
 @Timeout(240)
 @ParameterizedClass
-@MethodSource("dev.handover.compatibility.Release#tested")
+@MethodSource("dev.handover.compatibility.Release#started")
 @Tag(Tier.SYSTEM)
 @Tag(Release.EACH)
 @Tag(Release.BUILT)

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Spring applications of a release and of today continue each other's schedules, and switch colours together. */
 @Timeout(300)
 @ParameterizedClass
-@MethodSource("dev.handover.compatibility.Release#withSchedules")
+@MethodSource("dev.handover.compatibility.Release#startedWithSchedules")
 @Tag(Tier.SYSTEM)
 @Tag(Release.EACH)
 @Tag(Release.BUILT)

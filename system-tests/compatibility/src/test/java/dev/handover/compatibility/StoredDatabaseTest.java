@@ -13,28 +13,21 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The tables, HTTP sessions and caches of a release open whole, and its disposable instances can be upgraded. */
 @Timeout(240)
-@ParameterizedClass
-@MethodSource("dev.handover.compatibility.Release#withDatabase")
 @Tag(Tier.SYSTEM)
 @Tag(Release.EACH)
 class StoredDatabaseTest {
-    @Parameter
-    Release release;
-
     @TempDir
     Path directory;
 
@@ -58,9 +51,15 @@ class StoredDatabaseTest {
         return Files.createTempDirectory(directory, "host");
     }
 
+    static Stream<Arguments> dumps() throws IOException {
+        return Release.withDatabase().stream()
+                .flatMap(release -> Stream.of(
+                        Arguments.of(release, StoredDatabase.CLOSED), Arguments.of(release, StoredDatabase.RUNNING)));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {StoredDatabase.CLOSED, StoredDatabase.RUNNING})
-    void shouldOpenWhatTheReleaseHasStored(String script) throws Exception {
+    @MethodSource("dumps")
+    void shouldOpenWhatTheReleaseHasStored(Release release, String script) throws Exception {
         SparseArchive.unpack(release.file("stored-database.zip"), directory);
         StoredDatabase.execute(database, "RUNSCRIPT FROM", directory.resolve(script));
         List<String> promised = Files.readAllLines(directory.resolve(StoredDatabase.PROMISED));
@@ -73,9 +72,10 @@ class StoredDatabaseTest {
         writeAndCheckAll();
     }
 
-    @Test
+    @ParameterizedTest
+    @MethodSource("dev.handover.compatibility.Release#startedWithDatabase")
     @Tag(Release.BUILT)
-    void shouldLoseNothingInARollingUpgradeAndOnTheWayBack() throws Exception {
+    void shouldLoseNothingInARollingUpgradeAndOnTheWayBack(Release release) throws Exception {
         try (ReleasedLibraries released = new ReleasedLibraries(release)) {
             Callable<DatabaseInstance> earlier = () -> released.startDisposable(database, newHost());
             for (int i = 0; i < 3; i++) {
@@ -95,9 +95,10 @@ class StoredDatabaseTest {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @MethodSource("dev.handover.compatibility.Release#startedWithDatabase")
     @Tag(Tier.OLD_RELEASES)
-    void shouldLeadInTurnWithANodeThatWritesThrough() throws Exception {
+    void shouldLeadInTurnWithANodeThatWritesThrough(Release release) throws Exception {
         try (ReleasedLibraries released = new ReleasedLibraries(release)) {
             running.add(released.startDisposable(database, newHost()));
             writeAndCheckAll();

@@ -18,11 +18,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -30,20 +28,16 @@ import org.junit.jupiter.params.provider.MethodSource;
  * upgraded.
  */
 @Timeout(240)
-@ParameterizedClass
-@MethodSource("dev.handover.compatibility.Release#withVoters")
 @Tag(Release.EACH)
 class StoredSitesTest {
-
-    @Parameter
-    Release release;
 
     @TempDir
     Path directory;
 
-    @Test
+    @ParameterizedTest
+    @MethodSource("dev.handover.compatibility.Release#withVoters")
     @Tag(Tier.SYSTEM)
-    void shouldOpenWhatTheReleaseHasStored() throws Exception {
+    void shouldOpenWhatTheReleaseHasStored(Release release) throws Exception {
         SparseArchive.unpack(release.file("stored-sites.zip"), directory);
         String[] promised =
                 Files.readString(directory.resolve(StoredSites.PROMISED)).split(" ");
@@ -68,9 +62,10 @@ class StoredSitesTest {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @MethodSource("dev.handover.compatibility.Release#startedWithVoters")
     @Tag(Tier.OLD_RELEASES)
-    void shouldLoseNothingInARollingUpgradeOfBothSitesAndOnTheWayBack() throws Exception {
+    void shouldLoseNothingInARollingUpgradeOfBothSitesAndOnTheWayBack(Release release) throws Exception {
         try (ReleasedLibraries released = new ReleasedLibraries(release);
                 StoredSites sites = new StoredSites(directory)) {
             sites.startAll(released::startOnSite);

@@ -31,7 +31,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 /** On real servers, a release and today's code continue from each other's marks and written-through rows. */
 @Timeout(240)
 @ParameterizedClass
-@MethodSource("dev.handover.compatibility.Release#withWriteThrough")
+@MethodSource("dev.handover.compatibility.Release#startedWithWriteThrough")
 @Tag(Tier.OLD_RELEASES)
 class WrittenThroughUpgradeTest {
     @Parameter
