@@ -14,9 +14,11 @@ import org.slf4j.Logger;
 /**
  * Runs a task while a {@link LeadershipSource} says that this process leads, and never twice at the same time. At the
  * end of the leadership the task is interrupted. It is not started for a later epoch before it has returned. A task
- * that returns while the leadership is valid is finished, and is not started again in the same epoch. A task that
- * returns because the leadership is temporarily not valid, such as a loop of {@code while (leading.isValid())}, is
- * started again when it is.
+ * that returns while the leadership is valid is finished, and is not started again in the same epoch.
+ *
+ * <p>Once {@link Leadership.Leading#isValid()} has returned false to a run of the task, it stays false for that run. A
+ * loop of {@code while (leading.isValid())} then returns, and any other task is interrupted after a second. The task is
+ * started again when the leadership is valid.
  *
  * <p>A task that throws an exception or {@link Error} is started again after 100 ms, then after twice the previous
  * pause, up to 30 s. After {@value #DEFAULT_FAILURES_BEFORE_HAND_OVER} failures in a row, the leadership is offered to
@@ -36,6 +38,10 @@ public final class LeaderTaskRunner implements AutoCloseable {
     private static final long LONGEST_PAUSE_NANOS = Duration.ofSeconds(30).toNanos();
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
     private static final long EXIT_CHECK_NANOS = Duration.ofMillis(50).toNanos();
+    /** Time in which a task that has found its leadership invalid can return without an interrupt. */
+    private static final long RETURN_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private static final ThreadLocal<@Nullable Validity> OF_THIS_THREAD = new ThreadLocal<>();
 
     private final Environment environment;
     private final String name;
@@ -47,7 +53,9 @@ public final class LeaderTaskRunner implements AutoCloseable {
     private final Object lock = new Object();
     private Leadership.@Nullable Leading wanted;
     private long finishedEpoch;
-    private boolean running;
+    /** Null while the task does not run. */
+    private @Nullable Validity running;
+
     private boolean interrupted; // this run, by this class
     private long interruptedNanos;
     private boolean closed;
@@ -97,12 +105,68 @@ public final class LeaderTaskRunner implements AutoCloseable {
             return;
         }
         wanted = next;
-        if (running) {
-            interrupted = true;
-            interruptedNanos = environment.nanoTime();
-            thread.interrupt();
+        if (running != null) {
+            interrupt();
         }
         environment.wakeAll(lock);
+    }
+
+    private void interrupt() {
+        interrupted = true;
+        interruptedNanos = environment.nanoTime();
+        thread.interrupt();
+    }
+
+    /** The answers that one run of the task has got. Its fields are guarded by the lock. */
+    private final class Validity {
+        private final Leadership.Leading leading;
+        /** Whether the value that the run was given has answered false. */
+        private boolean hasEnded;
+        /** Whether any check of this epoch has answered false on the task's thread, such as {@code isLeader()}. */
+        private boolean wasDoubted;
+
+        Validity(Leadership.Leading leading) {
+            this.leading = leading;
+        }
+
+        boolean check() {
+            boolean isValid = !hasEnded() && leading.isValid();
+            synchronized (lock) {
+                if (!isValid && !hasEnded && running == this) {
+                    hasEnded = true;
+                    environment.timers().after(RETURN_NANOS, TimeUnit.NANOSECONDS, this::interruptIfRunning);
+                }
+                return isValid && !hasEnded;
+            }
+        }
+
+        private boolean hasEnded() {
+            synchronized (lock) {
+                return hasEnded;
+            }
+        }
+
+        private void interruptIfRunning() {
+            synchronized (lock) {
+                if (running == this && !interrupted) {
+                    interrupt();
+                }
+            }
+        }
+
+        void noteInvalid(long epoch) {
+            synchronized (lock) {
+                wasDoubted |= epoch == leading.epoch();
+            }
+        }
+    }
+
+    /** Notes that a check has failed on this thread. If the task then returns, it is not finished. */
+    static void noteInvalid(long epoch) {
+        Validity validity = OF_THIS_THREAD.get();
+        if (validity != null) {
+            validity.noteInvalid(epoch);
+        }
     }
 
     /** Returns whether the task itself is calling, because it cannot wait for its own end. */
@@ -112,7 +176,7 @@ public final class LeaderTaskRunner implements AutoCloseable {
 
     /** Returns whether the task may still be working. */
     private boolean isAtWork() {
-        return running && !thread.isInSystemExit();
+        return running != null && !thread.isInSystemExit();
     }
 
     /**
@@ -172,7 +236,7 @@ public final class LeaderTaskRunner implements AutoCloseable {
         synchronized (lock) {
             Leadership.Leading leading = wanted;
             return "LeaderTaskRunner[" + name + ", "
-                    + (running ? "at work" : closed ? "closed" : "idle")
+                    + (running != null ? "at work" : closed ? "closed" : "idle")
                     + (leading == null ? "" : " in epoch " + leading.epoch()) + "]";
         }
     }
@@ -180,9 +244,10 @@ public final class LeaderTaskRunner implements AutoCloseable {
     private void loop() {
         long pause = FIRST_PAUSE_NANOS;
         long pausedEpoch = 0;
-        for (Leadership.Leading leading = next(); leading != null; leading = next()) {
+        for (Validity validity = next(); validity != null; validity = next()) {
+            Leadership.Leading leading = validity.leading;
             long begun = environment.nanoTime();
-            Run run = run(leading);
+            Run run = run(validity);
             boolean lasted = environment.nanoTime() - begun > LONGEST_PAUSE_NANOS;
             if (leading.epoch() != pausedEpoch || lasted) {
                 pausedEpoch = leading.epoch();
@@ -199,6 +264,9 @@ public final class LeaderTaskRunner implements AutoCloseable {
                 pause(leading, pause);
                 pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
             }
+            while (run.ended() && isWanted(leading) && !isValid(leading)) {
+                pause(leading, FIRST_PAUSE_NANOS);
+            }
         }
     }
 
@@ -210,15 +278,15 @@ public final class LeaderTaskRunner implements AutoCloseable {
     private record Run(@Nullable Throwable failure, boolean ended) {}
 
     /** Waits for a leadership in which the task still has to run; null after close. */
-    private Leadership.@Nullable Leading next() {
+    private @Nullable Validity next() {
         synchronized (lock) {
             while (!closed) {
                 Leadership.Leading next = wanted;
                 if (next != null && next.epoch() != finishedEpoch) {
                     forgetInterrupt();
                     interrupted = false;
-                    running = true;
-                    return next;
+                    running = new Validity(next);
+                    return running;
                 }
                 try {
                     await(Environment.FOREVER);
@@ -230,20 +298,23 @@ public final class LeaderTaskRunner implements AutoCloseable {
         }
     }
 
-    private Run run(Leadership.Leading leading) {
+    private Run run(Validity validity) {
+        Leadership.Leading leading = validity.leading;
         Throwable thrown = null;
+        OF_THIS_THREAD.set(validity);
         try {
-            task.run(leading);
+            task.run(new Leadership.Leading(leading.epoch(), validity::check));
         } catch (Exception | Error e) {
             environment.callbackFailed(e);
             RefusedEpoch.noteIfCause(e, leading.epoch()); // for the check below
             thrown = e;
         }
+        OF_THIS_THREAD.remove();
         boolean valid = isInterrupted() || isValid(leading);
         boolean ended;
         synchronized (lock) {
-            running = false;
-            ended = interrupted || !valid;
+            running = null;
+            ended = interrupted || !valid || validity.hasEnded || validity.wasDoubted;
             forgetInterrupt();
             if (thrown == null && !ended) {
                 finishedEpoch = leading.epoch();
@@ -256,13 +327,19 @@ public final class LeaderTaskRunner implements AutoCloseable {
         return new Run(thrown, ended);
     }
 
+    private boolean isWanted(Leadership.Leading leading) {
+        synchronized (lock) {
+            return leading.equals(wanted);
+        }
+    }
+
     private boolean isInterrupted() {
         synchronized (lock) {
             return interrupted;
         }
     }
 
-    /** Checks the leadership again, because the task may have returned after the same check. */
+    /** Checks the leadership between two runs. The source also learns in this way of a token that was refused. */
     private boolean isValid(Leadership.Leading leading) {
         forgetInterrupt(); // the check may exchange messages, which an interrupt would end
         try {

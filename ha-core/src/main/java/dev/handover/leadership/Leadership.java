@@ -39,11 +39,16 @@ public sealed interface Leadership {
         }
 
         /**
-         * Returns whether this candidate leads now. For the group of a log, this may block for up to a second. After an
-         * interruption of the connection it can become true again; after the end of the leadership it stays false.
+         * Returns whether this candidate leads now. For the group of a log, this may block for up to a second. After the
+         * end of the leadership it stays false. For one run of a job or {@link LeaderTask}, the first false is final,
+         * too. Otherwise it can become true again after an interruption of the connection.
          */
         public boolean isValid() {
-            return validity.getAsBoolean();
+            boolean isValid = validity.getAsBoolean();
+            if (!isValid) {
+                LeaderTaskRunner.noteInvalid(epoch);
+            }
+            return isValid;
         }
 
         @Override

@@ -21,6 +21,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class LeaderTaskRunnerTest {
@@ -134,6 +136,7 @@ class LeaderTaskRunnerTest {
     @Test
     void shouldRepeatATaskThatReturnsBecauseTheLeadershipIsNotValid() throws Exception {
         AtomicBoolean valid = new AtomicBoolean(true);
+        AtomicInteger refusals = new AtomicInteger();
         LinkedBlockingQueue<String> course = new LinkedBlockingQueue<>();
         try (LeaderTaskRunner runner = new LeaderTaskRunner("r", source, leading -> {
             course.add("begins");
@@ -141,11 +144,53 @@ class LeaderTaskRunnerTest {
                 Thread.sleep(1);
             }
         })) {
-            source.tell(new Leadership.Leading(5, valid::get));
+            source.tell(new Leadership.Leading(5, () -> valid.get() || refusals.incrementAndGet() < 0));
             assertThat(course.poll(20, TimeUnit.SECONDS)).isEqualTo("begins");
             valid.set(false);
-            assertThat(course.poll(20, TimeUnit.SECONDS)).isEqualTo("begins");
+            Await.until("the runner has asked repeatedly", () -> refusals.get() > 3);
+            assertThat(course).isEmpty();
             valid.set(true);
+            assertThat(course.poll(20, TimeUnit.SECONDS)).isEqualTo("begins");
+            assertThat(runner.stopAndAwait(Duration.ofSeconds(20))).isTrue();
+        }
+    }
+
+    /** Leads, and answers only the first check with false. */
+    private void leadWithOneDoubt() {
+        AtomicInteger checks = new AtomicInteger();
+        source.tell(new Leadership.Leading(5, () -> checks.incrementAndGet() > 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldStartATaskAgainThatHasReturnedAfterASingleDoubt(boolean asksTheSource) throws Exception {
+        CountDownLatch twice = new CountDownLatch(2);
+        try (LeaderTaskRunner runner = new LeaderTaskRunner("r", source, leading -> {
+            twice.countDown();
+            while (asksTheSource ? source.isLeader() : leading.isValid()) {
+                Thread.sleep(1);
+            }
+        })) {
+            leadWithOneDoubt();
+            await(twice);
+            assertThat(runner.stopAndAwait(Duration.ofSeconds(20))).isTrue();
+        }
+    }
+
+    @Test
+    @Tag(Tier.SYSTEM)
+    void shouldKeepTheAnswerForTheRunAndRestartATaskThatOnlyWaits() throws Exception {
+        AtomicInteger runs = new AtomicInteger();
+        LinkedBlockingQueue<Integer> working = new LinkedBlockingQueue<>();
+        try (LeaderTaskRunner runner = new LeaderTaskRunner("r", source, leading -> {
+            int run = runs.incrementAndGet();
+            while (!leading.isValid()) {
+                Thread.sleep(1);
+            }
+            working.add(run);
+        })) {
+            leadWithOneDoubt();
+            assertThat(working.poll(20, TimeUnit.SECONDS)).isEqualTo(2);
             assertThat(runner.stopAndAwait(Duration.ofSeconds(20))).isTrue();
         }
     }

@@ -37,8 +37,9 @@ import org.slf4j.Logger;
  * <p><b>With a {@linkplain #patience patience}</b>, the other in-sync replicas pledge not to begin the job for that
  * time, and renew this continually. The leadership is valid for four fifths of it, without a message, so a slow replica
  * does not disturb it. After a transfer, the next leader waits until this one's tasks have returned, for at most the
- * patience. The pledges are also renewed while the group is idle. The next two paragraphs apply without a patience,
- * and while an in-sync replica gives no pledge because it has none, is disconnected, or runs an earlier release.
+ * patience. The pledges are also renewed while the group is idle. While an in-sync replica gives no pledge, because it
+ * has no patience, is disconnected, or runs an earlier release, reads confirm the leadership for half of the failure
+ * time-out each. The next two paragraphs apply without a patience.
  *
  * <p>{@link Leadership.Leading#isValid()} makes a linearizable read each time (R16): every other in-sync replica
  * confirms this leader in its epoch. With {@link HaNode.Builder#readLeases}, the lease confirms it without a message.
@@ -46,11 +47,12 @@ import org.slf4j.Logger;
  * do not call it on the node's own threads. In a state machine, and in a dependent stage of one of the node's futures,
  * it returns false at once, and the mistake is logged.
  *
- * <p>For {@link #listen} and {@link #runWhileLeading}, the leadership is confirmed eight times per failure time-out,
- * and is {@link Leadership.Unsure} when the newest confirmation is older than half of it. Replicas suspect a silent
- * leader after the whole time-out, so a task has the other half to end. A failover does not wait for that if a process
- * has ended, and neither does a transfer. Pass the epoch to resources that must not be written twice ({@code
- * dev.handover.fencing}). A group with a listener is never idle (R21).
+ * <p>For {@link #listen}, {@link #runWhileLeading} and the runs of jobs, the leadership is confirmed eight times per
+ * failure time-out. It is {@link Leadership.Unsure} after 2 s without a confirmation, or after twice that time-out if
+ * that is longer. So the pause of another replica interrupts no work. But replicas replace a silent leader after one
+ * time-out, and neither a failover nor a transfer waits for its work. Call {@code isValid()} between steps, and pass
+ * the epoch to resources that must not be written twice ({@code dev.handover.fencing}). A group with a listener is
+ * never idle (R21).
  *
  * <p>Methods may be called from any thread. Closing a registration, the log or the node ends the registration's
  * threads; closing twice has no effect.
@@ -61,7 +63,7 @@ public final class GroupLeadership implements LeadershipSource, Environment.Hold
 
     private final Environment environment;
     private final ReplicatedLog log;
-    private final Duration validity;
+    private final Duration failureTimeout;
     private final LeaderWork work;
     /** Whether the log is the node's own, and {@link #work} that of its replica. */
     private final boolean isOwn;
@@ -69,16 +71,15 @@ public final class GroupLeadership implements LeadershipSource, Environment.Hold
     private volatile @Nullable GroupLeadership ofReplica;
 
     /** Creates the leadership of a log whose replica is unknown, or does not exist yet. */
-    GroupLeadership(ReplicatedLog log, Duration belief) {
-        this(log, belief, null);
+    GroupLeadership(ReplicatedLog log, Duration failureTimeout) {
+        this(log, failureTimeout, null);
     }
 
-    /** @param belief how long the leadership is assumed after its last confirmation */
-    GroupLeadership(ReplicatedLog log, Duration belief, @Nullable LeaderWork work) {
+    GroupLeadership(ReplicatedLog log, Duration failureTimeout, @Nullable LeaderWork work) {
         isOwn = work != null;
         this.work = work != null ? work : new LeaderWork(Environment.ofHolder(log), Duration.ZERO);
         this.log = log;
-        this.validity = belief;
+        this.failureTimeout = failureTimeout;
         environment = Environment.ofHolder(log);
     }
 
@@ -237,9 +238,8 @@ public final class GroupLeadership implements LeadershipSource, Environment.Hold
         return "GroupLeadership[" + log.group() + ", " + current() + "]";
     }
 
-    /** Returns how long the leadership is assumed after a read has confirmed it. */
-    long validityNanos() {
-        return resolved().validity.toNanos();
+    long failureTimeoutNanos() {
+        return resolved().failureTimeout.toNanos();
     }
 
     /** Returns for how long that term is certain without a read; 0 if it is not. */

@@ -15,15 +15,21 @@ import org.slf4j.Logger;
 
 /**
  * Has the leadership of a group confirmed repeatedly, and notifies one listener of the result. Uses its own thread,
- * from start to close.
+ * from start to close. Jobs, tasks and the application's listeners all learn from it when their work must end.
+ *
+ * <p>With a patience, the leadership lasts as long as the pledges, after which a successor begins. Without one, only
+ * reads confirm it, and they wait for every slow follower. The listener then learns of a doubt only if it lasts.
  */
 final class LeadershipNotifier implements Registration {
     private static final Logger LOG = Loggers.of(LeadershipNotifier.class);
-    private static final int CONFIRMATIONS = 4;
+    private static final int CHECKS_PER_TIMEOUT = 8;
+    /** Outlasts the removal of a silent follower, during which no read is confirmed. */
+    private static final long SHORTEST_DOUBT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private static final long LOST_PLEDGE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A confirmation that was requested. It is awaited at most until the previous one expires. */
+    /** A confirmation that was requested. It is awaited at most until {@code untilNanos}. */
     private record Question(
             Leadership.Leading leading, CompletableFuture<Boolean> answer, long askedNanos, long untilNanos) {}
 
@@ -44,6 +50,9 @@ final class LeadershipNotifier implements Registration {
     private long confirmedNanos;
     /** When the pledges that were last seen would expire, until they are found to be gone. */
     private long pledgedUntilNanos;
+
+    /** Without a patience: when the present doubt is reported; null if the last read has confirmed the leadership. */
+    private @Nullable Long doubtEndNanos;
 
     private @Nullable Question question;
     /** End of the pause between two looks at the leadership. */
@@ -73,15 +82,22 @@ final class LeadershipNotifier implements Registration {
         }
         long now = environment.nanoTime();
         Question asked = question;
-        if (asked != null && leadership.believedNanos(asked.leading.epoch()) > 0) {
+        if (asked != null
+                && (leadership.believedNanos(asked.leading.epoch()) > 0
+                        || !asked.leading.equals(leadership.current()))) {
             question = null; // the read may wait for a slow replica
             changed = true;
         } else if (asked != null) {
             if (!asked.answer.isDone() && asked.untilNanos - now > 0) {
-                return asked.untilNanos - now;
+                return Math.min(asked.untilNanos - now, intervalNanos());
             }
             question = null;
-            notifyAndPause(resultOf(asked, now));
+            Leadership result = resultOf(asked, now);
+            if (result instanceof Leadership.Leading || !toleratesDoubt(asked, now)) {
+                doubtEndNanos = null;
+                notifyListener(result);
+            }
+            nextNanos = environment.nanoTime() + intervalNanos();
         } else if (finishing) {
             notifyListener(unsure("the replica was closed"));
             return ManagedThread.END;
@@ -97,23 +113,56 @@ final class LeadershipNotifier implements Registration {
         changed = false;
         Leadership known = leadership.of(log.status());
         if (known instanceof Leadership.Leading leading) {
-            long validityNanos = leadership.validityNanos();
             long believedNanos = leadership.believedNanos(leading.epoch());
             if (believedNanos > 0) {
                 confirmedEpoch = leading.epoch();
-                confirmedNanos = nowNanos - Math.max(0, validityNanos - believedNanos); // ends with the belief
+                confirmedNanos = nowNanos - Math.max(0, validityNanos() - believedNanos); // ends with the belief
                 pledgedUntilNanos = nowNanos + believedNanos;
                 notifyListener(leading);
-                nextNanos = nowNanos + Math.min(believedNanos, validityNanos / CONFIRMATIONS);
+                nextNanos = nowNanos + Math.min(believedNanos, intervalNanos());
                 return;
             }
-            long until = confirmedEpoch == leading.epoch() ? confirmationDue(nowNanos) : nowNanos + validityNanos;
+            long until = answerDue(leading, nowNanos);
             CompletableFuture<Boolean> answer = leadership.ask(leading.epoch());
             question = new Question(leading, answer, nowNanos, until);
             answer.whenComplete((confirmed, failure) -> thread.wake());
         } else {
-            notifyAndPause(known);
+            doubtEndNanos = null;
+            notifyListener(known);
+            nextNanos = environment.nanoTime() + intervalNanos();
         }
+    }
+
+    private long intervalNanos() {
+        return leadership.failureTimeoutNanos() / CHECKS_PER_TIMEOUT;
+    }
+
+    /** With a patience: for how long a read confirms. A member without a pledge waits only for the failure time-out. */
+    private long validityNanos() {
+        return leadership.failureTimeoutNanos() / 2;
+    }
+
+    private long longestDoubtNanos() {
+        return Math.max(SHORTEST_DOUBT_NANOS, 2 * leadership.failureTimeoutNanos());
+    }
+
+    private long answerDue(Leadership.Leading leading, long nowNanos) {
+        if (leadership.patience().isZero()) {
+            return doubtEndNanos != null ? doubtEndNanos : nowNanos + longestDoubtNanos() / 2;
+        }
+        return confirmedEpoch == leading.epoch() ? confirmationDue(nowNanos) : nowNanos + validityNanos();
+    }
+
+    /** After a failed read, half of the time is always left for another one, because this process may have paused. */
+    private boolean toleratesDoubt(Question failed, long nowNanos) {
+        if (!leadership.patience().isZero() || (told != null && !failed.leading.equals(told))) {
+            return false;
+        }
+        if (doubtEndNanos == null) {
+            long halfNanos = longestDoubtNanos() / 2;
+            doubtEndNanos = nowNanos + halfNanos + Math.max(0, halfNanos - (nowNanos - failed.askedNanos));
+        }
+        return doubtEndNanos - nowNanos > 0;
     }
 
     /**
@@ -123,7 +172,7 @@ final class LeadershipNotifier implements Registration {
     private long confirmationDue(long nowNanos) {
         long grace = Math.min(LOST_PLEDGE_NANOS, pledgedUntilNanos - nowNanos);
         pledgedUntilNanos = nowNanos + grace;
-        return nowNanos + Math.max(grace, confirmedNanos + leadership.validityNanos() - nowNanos);
+        return nowNanos + Math.max(grace, confirmedNanos + validityNanos() - nowNanos);
     }
 
     private Leadership resultOf(Question asked, long nowNanos) {
@@ -133,7 +182,7 @@ final class LeadershipNotifier implements Registration {
         try {
             if (!asked.answer.isDone()) {
                 reason = leadership.patience().isZero()
-                        ? "no confirmation of epoch " + epoch + " for " + leadership.validityNanos() / 1_000_000 + " ms"
+                        ? "no confirmation of epoch " + epoch + " for " + longestDoubtNanos() / 1_000_000 + " ms"
                         : "the in-sync replicas or the store have not confirmed epoch " + epoch + " in time";
             } else if (!asked.answer.getNow(false)) {
                 reason = "it does not lead epoch " + epoch + " any more";
@@ -145,7 +194,7 @@ final class LeadershipNotifier implements Registration {
                 return asked.leading;
             }
         } catch (CompletionException e) {
-            if (confirmedEpoch == epoch && inTime) {
+            if (confirmedEpoch == epoch && inTime && !leadership.patience().isZero()) {
                 return asked.leading; // refused, for example by too many reads: the previous confirmation is valid
             }
             reason = String.valueOf(e.getMessage()); // has the cause
@@ -156,11 +205,6 @@ final class LeadershipNotifier implements Registration {
 
     private Leadership unsure(String reason) {
         return new Leadership.Unsure(environment.now(), log.group() + ": " + reason);
-    }
-
-    private void notifyAndPause(Leadership now) {
-        notifyListener(now);
-        nextNanos = environment.nanoTime() + leadership.validityNanos() / CONFIRMATIONS;
     }
 
     private void notifyListener(Leadership now) {

@@ -424,8 +424,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
 
     @Override
     public GroupLeadership leadership() {
-        Duration belief = node.options().timeouts().failure().dividedBy(2);
-        return new GroupLeadership(this, belief, replica.shutdown().leaderWork());
+        return new GroupLeadership(this, node.options().timeouts().failure(), replica.shutdown().leaderWork());
     }
 
     @Override

@@ -193,7 +193,7 @@ public interface ReplicatedLog extends AutoCloseable {
      * this method, because the wrapped log knows the failure time-out; the default assumes 500 ms.
      */
     default GroupLeadership leadership() {
-        return new GroupLeadership(this, Duration.ofMillis(250));
+        return new GroupLeadership(this, Duration.ofMillis(500));
     }
 
     /**

@@ -125,14 +125,17 @@ class GroupLeadershipTest {
     }
 
     @Test
-    void shouldInterruptTheTaskOfACutOffLeaderBeforeTheNextOneBegins() throws Exception {
+    void shouldInterruptTheTaskOfACutOffLeaderAfterTwoFailureTimeouts() throws Exception {
         List<Running> nodes = start(0);
         nodes.forEach(this::work);
         Await.until("the first works", () -> course.equals(List.of("a begins")));
         cutOffTheFirst();
+        long cutNanos = nanoTime();
+        Await.until("the first has ended", () -> course.contains("a ends"));
+        assertThat(Duration.ofNanos(nanoTime() - cutNanos))
+                .isLessThan(FAILURE.multipliedBy(9).dividedBy(4));
         Await.until("another one works", () -> course.size() == 3);
-        assertThat(course.subList(0, 2)).containsExactly("a begins", "a ends");
-        assertThat(course.get(2)).isIn("b begins", "c begins");
+        assertThat(course).containsAnyOf("b begins", "c begins");
     }
 
     @Test

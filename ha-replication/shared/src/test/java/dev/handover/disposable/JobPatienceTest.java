@@ -166,7 +166,7 @@ class JobPatienceTest {
 
     /** Without a patience, a node gives no pledge, like one of an earlier release. */
     @ParameterizedTest
-    @CsvSource({"10, 0", "0, 10", "10, 2", "2, 10"})
+    @CsvSource({"10, 0", "10, 2", "2, 10"})
     void shouldUseTheLowerOfTwoSettings(int ofHolder, int ofOther) {
         pods.settings = builder -> builder.jobPatience(Duration.ofSeconds(ofHolder));
         Pod holder = start(1).get(0);
@@ -176,6 +176,18 @@ class JobPatienceTest {
         awaitSecondStart(Duration.ofSeconds(Math.min(ofHolder, ofOther) + 2));
 
         assertEquals(MOVED, course);
+    }
+
+    @Test
+    void shouldNotWaitForAHolderWithoutAPatienceWhichEndsWithinTwoSeconds() {
+        pods.settings = builder -> builder.jobPatience(Duration.ZERO);
+        Pod holder = start(1).get(0);
+        pods.settings = builder -> {};
+        holder.cutOff(start(1));
+
+        pods.await(Duration.ofSeconds(2), "all four steps", () -> course.size() == 4);
+
+        assertEquals(List.of("begins", "begins", "is told", "ends"), course);
     }
 
     @Test

@@ -39,31 +39,30 @@ final class JobWorkload implements Workload {
                 () -> instance + " is not healthy without a fault: " + status.leaderless()));
         instance.mailLog.leadership().runWhileLeading(leading -> {
             try {
-                while (!Thread.currentThread().isInterrupted()) {
-                    step(instance, leading);
+                while (step(instance, leading)) {
                     instance.process.sleep(
                             Duration.ofMillis(instance.random.nextInt(20, 300)).toNanos());
                 }
             } finally {
-                checkHasReason(instance, leading, "is interrupted");
+                checkHasReason(instance, leading);
             }
         });
     }
 
-    private void checkHasReason(Instance instance, Leadership.Leading leading, String what) {
+    private void checkHasReason(Instance instance, Leadership.Leading leading) {
         if (instance.runs() && world.isOrderlySince(world.now() - AFTERMATH.toNanos())) {
             GroupStatus status = instance.mailLog.status();
             boolean leadsOn = status.role() == Role.LEADER && status.termEpoch() == leading.epoch();
-            world.check(!leadsOn, () -> leading + " on " + instance + " " + what + ", although it leads on: " + status);
+            world.check(!leadsOn, () -> leading + " on " + instance + " has ended, although it leads on: " + status);
         }
     }
 
-    private void step(Instance instance, Leadership.Leading leading) {
+    /** Returns whether the leadership is valid, as the loop of the recipe asks. */
+    private boolean step(Instance instance, Leadership.Leading leading) {
         Confirmed before = newest;
         long began = world.now();
         if (!leading.isValid() || !instance.process.isAlive()) {
-            checkHasReason(instance, leading, "is not valid");
-            return;
+            return false;
         }
         Confirmed mine = new Confirmed(instance, leading.epoch());
         world.counts.add("leader confirmed");
@@ -81,6 +80,7 @@ final class JobWorkload implements Workload {
             newest = mine;
         }
         ranAtEnd |= world.mustServe(instance, began);
+        return true;
     }
 
     @Override

@@ -35,7 +35,6 @@ public final class JobLeadership {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long SLOW_ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final Duration FAILOVER_WAIT = Duration.ofSeconds(5);
-    private static final Duration SHORTEST_DOUBT = Duration.ofSeconds(2);
     private static final Duration START_WAIT = Duration.ofSeconds(15);
     /** Outlasts the restart of a group whose disposable instances were all killed. */
     private static final Duration RESTART_WAIT = Duration.ofMinutes(1);
@@ -69,8 +68,6 @@ public final class JobLeadership {
 
     private volatile CallGate gate = new CallGate();
     private volatile boolean isDraining;
-    /** Outlasts the removal of a silent follower, during which no leader is confirmed. */
-    private volatile Duration longestDoubt = SHORTEST_DOUBT;
     // Guarded by this:
     private @Nullable Predecessor predecessor;
     /** The last leader that was seen, which may be this instance. */
@@ -111,10 +108,7 @@ public final class JobLeadership {
                     && node.isConnectedWithLeader(log.group())
                     && !log.status().role().leads();
         };
-        JobLeadership view = new JobLeadership(name, source, node.id().value(), follows, NodeEnvironments.of(node));
-        view.longestDoubt = Collections.max(
-                List.of(SHORTEST_DOUBT, NodeJobPorts.of(node).failureTimeout().multipliedBy(2)));
-        return view;
+        return new JobLeadership(name, source, node.id().value(), follows, NodeEnvironments.of(node));
     }
 
     public String name() {
@@ -123,11 +117,6 @@ public final class JobLeadership {
 
     public LeadershipSource source() {
         return source;
-    }
-
-    /** Returns the source whose listeners learn when a run must be interrupted. */
-    public LeadershipSource sourceForRuns() {
-        return patience().isZero() ? new SteadyLeadership(source, longestDoubt, environment) : source;
     }
 
     /** Returns the patience of the group; zero if there is none. */

@@ -69,7 +69,8 @@ public final class TaskCall {
     }
 
     private boolean isValid(Job.Run run) {
-        boolean isValid = !interruption.hasHappened() && run.leading().isValid();
+        boolean isValid =
+                !wasAskedToEnd && !interruption.hasHappened() && run.leading().isValid();
         if (!isValid) {
             wasAskedToEnd = true;
         }
@@ -79,7 +80,7 @@ public final class TaskCall {
     private Registration watch(Leadership.Leading leading) {
         CompletableFuture<Boolean> isLong = new CompletableFuture<>();
         CompletableFuture<Registration> listening =
-                isLong.thenApply(lasts -> job.leadership().sourceForRuns().listen(now -> {
+                isLong.thenApply(lasts -> job.leadership().source().listen(now -> {
                     if (!leading.equals(now)) {
                         interruption.interrupt();
                     }

@@ -55,7 +55,6 @@ public final class NodeShutdown {
         environment = node.environment();
         jobs = new JobPort(
                 node.options().timeouts().drain(),
-                node.options().timeouts().failure(),
                 node.options().attributes().getOrDefault(MemberAttributes.VERSION, ""),
                 (group, avoids) -> node.membership().avoid(group, avoids));
     }

@@ -174,7 +174,9 @@ public final class LeaderWork {
                 return;
             }
             try {
-                if (leading.equals(source.current())) { // otherwise the next leader may not have waited for this run
+                // Otherwise the next leader may not have waited for this run. The failed check makes the runner try
+                // again.
+                if (leading.equals(source.current()) || leading.isValid()) {
                     task.run(new Leadership.Leading(leading.epoch(), () -> !ended && leading.isValid()));
                 }
             } finally {

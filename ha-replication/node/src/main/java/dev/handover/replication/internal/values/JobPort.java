@@ -29,7 +29,6 @@ public final class JobPort {
     }
 
     private final Duration drainTimeout;
-    private final Duration failureTimeout;
     private final String version;
     private final BiConsumer<GroupId, Boolean> avoidance;
     private volatile @Nullable Attachment attached;
@@ -37,9 +36,8 @@ public final class JobPort {
     private volatile boolean closed;
 
     public JobPort(
-            Duration drainTimeout, Duration failureTimeout, String version, BiConsumer<GroupId, Boolean> avoidance) {
+            Duration drainTimeout, String version, BiConsumer<GroupId, Boolean> avoidance) {
         this.drainTimeout = drainTimeout;
-        this.failureTimeout = failureTimeout;
         this.version = version;
         this.avoidance = avoidance;
     }
@@ -54,10 +52,6 @@ public final class JobPort {
 
     public Duration drainTimeout() {
         return drainTimeout;
-    }
-
-    public Duration failureTimeout() {
-        return failureTimeout;
     }
 
     /** Returns the version of the application; empty if the node announces none. */

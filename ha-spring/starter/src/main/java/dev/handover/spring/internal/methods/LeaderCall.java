@@ -216,7 +216,7 @@ final class LeaderCall {
         if (hasTimedOut()) {
             interruption.interrupt(); // before the method can return early, and commit
         }
-        boolean isValid = !isInterrupted() && !hasTimedOut() && leading.isValid();
+        boolean isValid = !wasAskedToEnd && !isInterrupted() && !hasTimedOut() && leading.isValid();
         for (LeaderCall call = this; call != null && !isValid && !hasTimedOut(); call = call.outer) {
             call.wasAskedToEnd = true;
         }
@@ -237,11 +237,10 @@ final class LeaderCall {
         if (TRANSACTIONS) {
             InterruptedTransactions.protect(this); // that of the caller
         }
-        Registration watched =
-                leadership.terms().watchIfLong(leadership.jobs().sourceForRuns(), leading, interruption::interrupt);
+        Registration watched = leadership.terms().watchIfLong(leadership.source(), leading, interruption::interrupt);
         CURRENT.set(this);
         try {
-            return proceed(new Leadership.Leading(leading.epoch(), () -> isValid(leading)));
+            return proceed(leading);
         } finally {
             CURRENT.set(outer);
             watched.close();
@@ -255,7 +254,7 @@ final class LeaderCall {
         ScheduledCall before = ScheduledCall.current();
         ScheduledCall.setCurrent(null); // calls within the method are those of the application
         try {
-            return proceed(invocation, method, leading);
+            return proceed(invocation, method, new Leadership.Leading(leading.epoch(), () -> isValid(leading)));
         } catch (Throwable e) {
             failure = e;
             throw e;
