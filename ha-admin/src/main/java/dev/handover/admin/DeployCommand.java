@@ -12,14 +12,18 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Calls the team's deployment with the idle colour, and has the processes that it starts tried. */
 final class DeployCommand {
     private static final Duration START = Duration.ofMinutes(10);
+    private static final Duration LONGEST_RUN = Duration.ofHours(1);
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final Duration REMINDER = Duration.ofSeconds(30);
     private static final String RECORD = "blue-green:";
@@ -60,10 +64,18 @@ final class DeployCommand {
     }
 
     ExitCode run() throws IOException, RefusedException {
-        Set<String> names = recordNames();
-        StoredSwitch before = names.contains(RECORD + service) ? StoredSwitch.read(connection.store(), service) : null;
+        StoredSwitch before =
+                recordNames().contains(RECORD + service) ? StoredSwitch.read(connection.store(), service) : null;
+        deadlineNanos = environment.nanoTime() + LONGEST_RUN.toNanos();
         String colour = before == null ? firstColour() : nextColour(before);
-        String request = colour + processes(names);
+        while (before != null && awaitsRuns(colour)) {
+            before = StoredSwitch.read(connection.store(), service);
+            colour = nextColour(before); // an operator may have gone back meanwhile
+        }
+        String request = colour
+                + reports().stream()
+                        .map(report -> " " + report.getProperty("process", ""))
+                        .collect(Collectors.joining());
         output.say("waiting: for '" + script + " " + colour + "'");
         int code = arguments.host().run(script, colour);
         if (code != 0) {
@@ -115,20 +127,41 @@ final class DeployCommand {
         return colour;
     }
 
-    /** Returns the ids of the processes that have reported, each after a space. */
-    private String processes(Set<String> names) throws IOException {
-        StringBuilder ids = new StringBuilder();
-        for (String name : names) {
+    /** Returns what the processes have reported, including some that have ended. */
+    private List<Properties> reports() throws IOException {
+        List<Properties> reports = new ArrayList<>();
+        for (String name : recordNames()) {
             if (name.startsWith(RECORD + service + ":")) {
                 Optional<VersionedRecord> report =
                         Store.answer(connection.store().records().read(name), connection.store());
                 Properties fields = new Properties();
                 fields.load(new StringReader(report.map(one -> new String(one.content(), StandardCharsets.UTF_8))
                         .orElse("")));
-                ids.append(' ').append(fields.getProperty("process", ""));
+                reports.add(fields);
             }
         }
-        return ids.toString();
+        return reports;
+    }
+
+    /** Returns false if the colour finishes no run from the time when it was live. Otherwise it waits for a moment. */
+    private boolean awaitsRuns(String colour) throws IOException, RefusedException {
+        for (Properties report : reports()) {
+            String jobs = report.getProperty("finishing.jobs", "");
+            String node = report.getProperty("node");
+            if (colour.equals(report.getProperty("colour"))
+                    && !jobs.isEmpty()
+                    && Nodes.announced(connection.store()).stream()
+                            .anyMatch(member -> member.node().value().equals(node))) {
+                String why = colour + " still finishes a run of " + jobs + " on " + node;
+                if (environment.nanoTime() - deadlineNanos >= 0) {
+                    throw new RefusedException(why + " after " + LONGEST_RUN.toMinutes() + " min, so nothing was"
+                            + " deployed; try again later, or stop that instance if the run may be cut short");
+                }
+                show(why);
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Repeats the request until the trial has begun, also by itself, or none is needed. */
@@ -163,11 +196,17 @@ final class DeployCommand {
     }
 
     private void waitFor(String why) throws IOException {
-        long now = environment.nanoTime();
-        if (now - deadlineNanos >= 0) {
+        if (environment.nanoTime() - deadlineNanos >= 0) {
             throw new IOException("no switch has begun within " + START.toMinutes() + " min: " + why
                     + "; see the logs of the new instances");
-        } else if (!why.equals(shown) || now - shownNanos >= REMINDER.toNanos()) {
+        }
+        show(why);
+    }
+
+    /** Reports what the command waits for, and pauses. */
+    private void show(String why) throws IOException {
+        long now = environment.nanoTime();
+        if (!why.equals(shown) || now - shownNanos >= REMINDER.toNanos()) {
             output.say("waiting: " + why);
             shown = why;
             shownNanos = now;

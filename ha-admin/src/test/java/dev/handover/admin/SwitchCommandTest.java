@@ -8,7 +8,9 @@ import dev.handover.TestThread;
 import dev.handover.Tier;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.internal.Environment;
+import dev.handover.jobs.Jobs;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.Latch;
 import dev.handover.replication.Simulated;
 import dev.handover.replication.SimulatedTests;
 import dev.handover.takeover.bluegreen.BlueGreen;
@@ -140,6 +142,40 @@ class SwitchCommandTest {
                     assertThat(again.status().wanted()).isEqualTo("blue");
                 }
             }
+        }
+    }
+
+    @Test
+    void shouldNotReplaceAColourThatStillFinishesARun() throws Exception {
+        try (AdminCluster cluster =
+                new AdminCluster(SimulatedTests.directory()).withStore(List.of("--voters", voters))) {
+            cluster.start("a", "b", "c");
+            BlueGreen blue = deployed(cluster.node("a"), "blue", () -> true);
+            Await.until("blue is live", blue::isLive);
+            Latch begun = new Latch();
+            Latch mayEnd = new Latch();
+            Jobs.recurring(cluster.node("a"), "billing")
+                    .fixedDelay(Duration.ofDays(1))
+                    .execute(run -> {
+                        begun.open();
+                        mayEnd.await();
+                    });
+            begun.await();
+            TestThread<Ran> release = deployment();
+            BlueGreen green = deployed(cluster.node("b"), "green", () -> true);
+            assertThat(release.get().out()).contains("blue still has a run of billing on a");
+
+            TestThread<Ran> next = TestThread.call(() -> ask("orders", "--deploy", "false"));
+            TestEnvironment.current().sleep(Duration.ofSeconds(40).toNanos());
+            mayEnd.open();
+
+            assertThat(next.get().err())
+                    .containsSubsequence(
+                            "waiting: blue still finishes a run of billing on a",
+                            "waiting: blue still finishes",
+                            "'false blue' ended with 1");
+            green.close();
+            blue.close();
         }
     }
 

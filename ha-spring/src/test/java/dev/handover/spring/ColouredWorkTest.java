@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -54,13 +55,20 @@ class ColouredWorkTest {
     @EnableScheduling
     static class Work {
         private final Set<String> led = ConcurrentHashMap.newKeySet();
+        private volatile Callable<?> duringBill = () -> null;
 
         @Scheduled(fixedDelay = 60_000)
         public void refresh() {}
 
         @LeaderOnly("billing")
         @Scheduled(fixedDelay = 60_000)
-        public void bill() {}
+        public void bill() throws Exception {
+            duringBill.call();
+        }
+
+        public void duringBill(Callable<?> work) {
+            duringBill = work;
+        }
 
         @LeaderOnly("billing")
         public void call(Runnable work) {
@@ -139,7 +147,8 @@ class ColouredWorkTest {
                     assertThat(locks(green)).isTrue();
                     Await.until("green polls", () -> output.getOut().contains("fetching mail"));
 
-                    switchTo(blue);
+                    green.getBean(Work.class).duringBill(() -> switchDuringRun(blue, green));
+                    green.getBean(Work.class).bill();
                     awaitLed(blue, "billing", true);
                     awaitLed(green, "words", false);
                     assertThat(locks(green)).isFalse();
@@ -189,6 +198,14 @@ class ColouredWorkTest {
         if (green.getBean(LeaderElection.class).isLeader()) {
             assertThat(Duration.ofNanos(System.nanoTime() - beganNanos)).isGreaterThan(Duration.ofSeconds(8));
         }
+    }
+
+    /** A run of a scheduled method keeps the election on the old colour, and is not interrupted. */
+    private static Object switchDuringRun(ApplicationContext next, ApplicationContext old) throws Exception {
+        switchTo(next);
+        assertThat(next.getBean(BlueGreen.class).status().reason()).contains("a run of billing/Work.bill");
+        assertThat(old.getBean(LeaderElection.class).isLeader()).isTrue();
+        return null;
     }
 
     private static void awaitLed(ApplicationContext context, String name, boolean leads) {

@@ -27,7 +27,6 @@ import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.site.ReplicaSite;
 import dev.handover.replication.internal.state.NoStateMachine;
 import dev.handover.replication.internal.threads.Answer;
-import dev.handover.replication.internal.values.ColourClaims;
 import dev.handover.replication.internal.values.Standing;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.FeatureLevels;
@@ -80,11 +79,10 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
         NodeEnvironments.install(node -> node.runtime.environment());
         NodeJobPorts.install(node -> node.runtime.shutdown().jobs());
         NodeParts.install(node -> node.runtime.shutdown().parts());
-        NodeColours.install(node -> node.colours, node -> node.runtime.connected());
+        NodeColours.install(node -> node.runtime.colours(), node -> node.runtime.connected());
     }
 
     private final NodeRuntime runtime;
-    private final ColourClaims colours = new ColourClaims();
     private final ContinuityExtension continuity;
     private final @Nullable ArchiveExtension archive;
     private final Map<GroupId, LocalLog> logs = new ConcurrentHashMap<>();
@@ -150,7 +148,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
             hosted.runIn(runtime.environment());
         }
         Replica replica = runtime.membership().join(group, stateMachine);
-        replica.shutdown().leaderWork().holdBackWhile(() -> colours.whyJobWaits(group));
+        replica.shutdown().leaderWork().holdBackWhile(() -> runtime.colours().whyJobWaits(group));
         LocalLog log = new LocalLog(runtime, replica, stateMachine);
         replica.appliedState().outbox().connect(new OutboxLink(replica, log.leadership()));
         logs.values().removeIf(LocalLog::hasEnded);
@@ -408,7 +406,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      * @throws IllegalStateException if this node has not joined the group
      */
     public void favour(GroupId group, Set<NodeId> nodes) {
-        joined(group).ranks().favour(nodes, !colours.isEmpty());
+        joined(group).ranks().favour(nodes, !runtime.colours().isEmpty());
     }
 
     /**

@@ -424,7 +424,8 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
 
     @Override
     public GroupLeadership leadership() {
-        return new GroupLeadership(this, node.options().timeouts().failure(), replica.shutdown().leaderWork());
+        return new GroupLeadership(
+                this, node.options().timeouts().failure(), replica.shutdown().leaderWork());
     }
 
     @Override

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jobs in plain Java, on whole nodes in simulated time. */
@@ -179,6 +180,103 @@ class JobsTest {
         assertThat(events).containsExactly("begins");
     }
 
+    @Test
+    void shouldNotInterruptTheTaskOfAStateMachineBecauseAFollowerPauses() throws InterruptedException {
+        start(ofSeconds(10));
+        cluster.stop(cluster.nodes().last());
+        String leader = cluster.leader();
+        cluster.log(leader).leadership().runWhileLeading(leading -> {
+            runs.add(leader);
+            cluster.sleep(Duration.ofDays(1));
+        });
+        cluster.await("the task", () -> runs.size() == 1);
+        for (long millis : List.of(350, 350, 450, 2000)) {
+            cluster.pause(follower());
+            cluster.sleep(Duration.ofMillis(millis));
+            cluster.resume(follower());
+            cluster.sleep(ofSeconds(10));
+        }
+        assertThat(runs).hasSize(1);
+    }
+
+    @Test
+    void shouldKeepTheFirstFalseForTheRestOfARun() throws InterruptedException {
+        cluster = InMemoryCluster.simulate(1, 2, () -> command -> new byte[0], node -> node.jobPatience(Duration.ZERO)
+                .failureTimeout(ofSeconds(5)));
+        List<Boolean> answers = new ArrayList<>();
+        schedule("billing", job -> job.cron("20 0 * * * *", ZoneOffset.UTC), node -> run -> {
+            for (int step = 0; step < 20; step++) {
+                answers.add(run.leading().isValid());
+                cluster.sleep(Duration.ofMillis(500));
+            }
+        });
+        cluster.await("a step", () -> !answers.isEmpty());
+        pause(follower());
+        cluster.await("the end", () -> answers.size() == 20);
+        assertThat(answers.subList(answers.indexOf(false), 20)).containsOnly(false);
+    }
+
+    /** Schedules a job whose first run takes five minutes, and ignores its interrupt as JDBC does. */
+    private List<String> beginStubbornRun(int patience, boolean isFrequent) {
+        start(ofSeconds(patience));
+        List<String> events = new ArrayList<>();
+        schedule(
+                "billing",
+                job -> isFrequent
+                        ? job.fixedDelay(ofSeconds(1))
+                        : job.cron("20 0 * * * *", ZoneOffset.UTC).catchUp(Duration.ofHours(1)),
+                node -> run -> {
+                    events.add("begins");
+                    for (int left = runs.size() == 1 ? 300 : 0; left > 0; left--) {
+                        try {
+                            cluster.sleep(ofSeconds(1));
+                        } catch (InterruptedException e) {
+                            events.add("ignores its interrupt");
+                        }
+                    }
+                    events.add("ends");
+                });
+        cluster.await("a run", () -> !events.isEmpty());
+        cluster.node(last()).leadership("billing").handOver("maintenance").join();
+        return events;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, false", "10, true", "0, false", "0, true"})
+    void shouldBeginNoRunWhileAFormerLeaderIgnoresItsInterrupt(int patience, boolean isFrequent)
+            throws InterruptedException {
+        List<String> events = beginStubbornRun(patience, isFrequent);
+        String former = last();
+        cluster.sleep(ofSeconds(60));
+        for (String node : cluster.nodes()) {
+            assertThat(JobBoard.of(cluster.node(node)).job("billing").hangsOn()).isEqualTo(former);
+        }
+        JobBoard tool =
+                JobBoard.of(cluster.node(former).records(), cluster.node(former).members());
+        assertThat(tool.refresh().join()).extracting(JobStatus::hangsOn).containsExactly(former);
+
+        cluster.sleep(ofSeconds(245));
+
+        assertThat(events).startsWith("begins", "ignores its interrupt", "ends", "begins");
+        assertThat(JobBoard.of(cluster.node(last())).job("billing").hangsOn()).isNull();
+        assertThat(tool.refresh().join()).extracting(JobStatus::hangsOn).containsOnlyNulls();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"kill, 1", "isolate, 11"})
+    void shouldNotWaitForAFormerLeaderThatCannotBeReached(String fault, int seconds) throws InterruptedException {
+        beginStubbornRun(10, false);
+        cluster.sleep(ofSeconds(30));
+        assertThat(runs).hasSize(1);
+        if (fault.equals("kill")) {
+            cluster.kill(last());
+        } else {
+            cluster.isolate(last());
+        }
+        cluster.sleep(ofSeconds(seconds));
+        assertThat(runs).hasSize(2);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 10})
     void shouldEndARunBeforeTheTargetOfATransferBegins(int patience) {
@@ -218,7 +316,7 @@ class JobsTest {
         HaNode blue = cluster.node(cluster.nodes().first());
         Jobs.recurring(blue, "export").fixedDelay(ofSeconds(5)).execute(run -> runs.add("blue"));
         cluster.await("a run", () -> !runs.isEmpty());
-        NodeColours.of(blue).add("shop", List.of(), true).publish("green is live", "");
+        NodeColours.of(blue).add("shop", List.of(), true).publish("green is live", true, "");
         cluster.sleep(ofSeconds(30));
 
         assertThat(runs).hasSize(1);
@@ -236,7 +334,7 @@ class JobsTest {
                 NodeColours.of(cluster.node(cluster.leader())).add("shop", List.of(), true);
         schedule("export", job -> job.cron("10 0,3 * * * *", ZoneOffset.UTC), node -> run -> {});
         cluster.sleep(ofSeconds(170));
-        colour.publish(null, "");
+        colour.publish(null, true, "");
         cluster.sleep(ofSeconds(40));
         assertThat(runs).hasSize(1);
     }

@@ -8,6 +8,7 @@ import dev.handover.ops.OpsVerdict;
 import dev.handover.ops.OpsVerdict.State;
 import java.time.Duration;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,6 +69,26 @@ class JobsShownTest {
         assertThat(cluster.model("d").snapshot().overview().get("runs"))
                 .extracting(run -> run.get("outcome"))
                 .containsExactly("succeeded", "failed", "failed", "failed", "succeeded");
+    }
+
+    @Test
+    void shouldNameARunThatOutlastsItsLeadership() {
+        List<String> runs = new ArrayList<>();
+        for (String name : List.of("a", "b")) {
+            Jobs.recurring(cluster.running.get(name).node(), "export")
+                    .fixedDelay(Duration.ofMinutes(1))
+                    .execute(run -> {
+                        runs.add(name);
+                        cluster.simulator.currentProcess().newFuture().join();
+                    });
+        }
+        cluster.simulator.sleep(Duration.ofSeconds(15));
+        cluster.running.get(runs.get(0)).node().leadership("export").handOver("maintenance");
+        cluster.simulator.sleep(Duration.ofSeconds(15));
+
+        OpsVerdict verdict = cluster.model("d").currentSnapshot().join().verdict();
+        assertThat(verdict.headline()).startsWith("Critical. Job export hangs. ");
+        assertThat(verdict.problems().get(0).detail()).contains("ignores its interrupt (on vm-" + runs.get(0));
     }
 
     @Test

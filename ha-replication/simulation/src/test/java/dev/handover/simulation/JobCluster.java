@@ -340,6 +340,11 @@ final class JobCluster implements AutoCloseable {
         }
 
         @Override
+        public String whereRunHangs(String job) {
+            return null;
+        }
+
+        @Override
         public boolean hasMembers(String group) {
             return true;
         }

@@ -36,7 +36,7 @@ class LeaderOnlyMeterReferenceTest {
                 new StaticListableBeanFactory(Map.of("registry", registry)).getBeanProvider(MeterRegistry.class));
         meters.count("orders", "Billing.run", true);
         meters.measure(
-                new Job("Billing.run", JobLeadership.of("orders", new Throne(), Environment.SYSTEM), true, null),
+                new Job("Billing.run", JobLeadership.of("orders", new Throne(), Environment.SYSTEM, null), true, null),
                 new JobEngine(Environment.SYSTEM).board());
         new JobMeters(registry).addRemoved("billing");
         String rows = registry.getMeters().stream()

@@ -35,8 +35,12 @@ final class ForeignJob {
                 views.stream().map(view -> view.read(entry.news())).toArray(CompletableFuture[]::new));
     }
 
-    /** Returns what was last read, and begins another reading if that is old. */
-    JobStatus status(CatalogEntry entry, Set<String> members, boolean isRemoved) {
+    /**
+     * Returns what was last read, and begins another reading if that is old.
+     *
+     * @param fleet has newer knowledge of runs that hang; null for a tool
+     */
+    JobStatus status(CatalogEntry entry, Set<String> members, boolean isRemoved, @Nullable JobFleet fleet) {
         Instant now = environment.now();
         boolean isWanted = !isRemoved && entry.pause() == null;
         Instant since = isWanted && !names.isEmpty() && members.stream().noneMatch(entry::isScheduledBy)
@@ -47,6 +51,7 @@ final class ForeignJob {
         RunHistory history = RunHistory.NONE;
         String leader = null;
         boolean runs = false;
+        String hangsOn = fleet == null ? null : fleet.whereRunHangs(entry.job().id());
         Instant due = null;
         Duration overdue = since == null ? Duration.ZERO : Duration.between(since, now);
         for (RecordView.Seen seen :
@@ -56,6 +61,7 @@ final class ForeignJob {
             boolean isLed = !isRemoved && members.contains(record.leader().name());
             leader = isLed ? record.leader().name() : leader;
             runs |= isLed && record.state() == ScheduleRecord.State.RUNNING;
+            hangsOn = fleet == null && isLed && record.leader().lingers() ? leader : hangsOn;
             Instant next = record.next();
             if (isWanted && next != null && (due == null || next.isBefore(due))) {
                 due = next;
@@ -73,7 +79,8 @@ final class ForeignJob {
                 job.schedule(),
                 leader,
                 false,
-                runs,
+                runs || hangsOn != null,
+                hangsOn,
                 due,
                 overdue.isNegative() ? Duration.ZERO : overdue,
                 entry.pause(),

@@ -160,20 +160,29 @@ public final class Job {
             return isTick ? Refusal.BUSY : Refusal.NOT_LEADER;
         }
         Registration counted = leadership.begin(Thread.currentThread(), interrupt);
+        // Any other call may be endless or one of many, so no instance waits for it.
+        boolean isScheduled = isTick || isExclusive;
+        Registration awaited = isScheduled ? leadership.succession().begin(this, isTick || isNested) : () -> {};
         Run run = null;
         try {
             Leadership.Leading leading = leadership.leading();
-            if (leading != null && isConfirmed(leading, isTick, isNested)) {
-                run = new Run(leading, tick, turn, counted);
+            if (awaited != null && leading != null && isConfirmed(leading, isTick, isNested)) {
+                Registration watched = isScheduled
+                        ? leadership.succession().watch(this, () -> !leading.equals(leadership.leading()))
+                        : () -> {};
+                run = new Run(leading, tick, turn, List.of(watched, counted, awaited));
                 run.interruptAtLimit(interrupt);
                 return run;
             }
-            boolean isOpen = leadership.leading() != null || leadership.isVacant();
+            boolean isOpen = (leadership.leading() != null && awaited != null) || leadership.isVacant();
             return isOpen && !leadership.isSuspended() ? Refusal.NO_LEADER : Refusal.NOT_LEADER;
         } finally {
             if (run == null) {
                 leave(turn);
                 counted.close();
+                if (awaited != null) {
+                    awaited.close();
+                }
             }
         }
     }
@@ -200,7 +209,7 @@ public final class Job {
         long begunNanos = environment.nanoTime();
         waiting++;
         try {
-            while (isExclusive && !turns.isEmpty() && turns.get(0).thread != Thread.currentThread()) {
+            while (isExclusive && isTurnOfAnother()) {
                 if (leadership.isSuspended() || leadership.leading() == null) {
                     return null;
                 }
@@ -217,6 +226,12 @@ public final class Job {
         } finally {
             waiting--;
         }
+    }
+
+    private synchronized boolean isTurnOfAnother() {
+        return turns.isEmpty()
+                ? leadership.succession().lingersElsewhere(this)
+                : turns.get(0).thread != Thread.currentThread();
     }
 
     private synchronized Turn enter() {
@@ -242,7 +257,8 @@ public final class Job {
     public final class Run implements Admission {
         private final Leadership.Leading leading;
         private final Turn turn;
-        private final Registration counted;
+        /** What makes others wait for this run. */
+        private final List<Registration> waits;
 
         private final @Nullable Tick tick;
         private final Instant start = environment.now();
@@ -251,11 +267,11 @@ public final class Job {
 
         private boolean isRecorded; // guarded by the job
 
-        private Run(Leadership.Leading leading, @Nullable Tick tick, Turn turn, Registration counted) {
+        private Run(Leadership.Leading leading, @Nullable Tick tick, Turn turn, List<Registration> waits) {
             this.leading = leading;
             this.tick = tick;
             this.turn = turn;
-            this.counted = counted;
+            this.waits = waits;
             synchronized (Job.this) {
                 continueHistory();
                 history = history.with(new LastRun(
@@ -347,7 +363,7 @@ public final class Job {
                 if (tick == null || (tick.hasReturned() && tick.canBeLost())) {
                     changed(); // no check is under way that would store the result
                 }
-                counted.close();
+                waits.forEach(Registration::close);
             }
             return outcome;
         }

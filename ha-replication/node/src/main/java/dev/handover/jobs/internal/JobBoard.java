@@ -36,6 +36,9 @@ public final class JobBoard {
     private final Environment environment;
     private final Supplier<Set<String>> members;
     private final Predicate<String> hasMembers;
+    /** Null for a tool, which knows only the records. */
+    private final @Nullable JobFleet fleet;
+
     private final List<ScheduledRuns> schedules;
     /** The jobs that this instance does not schedule. */
     private final Map<String, ForeignJob> foreign = new ConcurrentHashMap<>();
@@ -45,7 +48,9 @@ public final class JobBoard {
             Environment environment,
             Supplier<Set<String>> members,
             Predicate<String> hasMembers,
+            @Nullable JobFleet fleet,
             List<ScheduledRuns> schedules) {
+        this.fleet = fleet;
         this.store = store;
         this.environment = environment;
         this.members = members;
@@ -66,6 +71,7 @@ public final class JobBoard {
                 environment,
                 () -> NodeFleet.names(members),
                 group -> NodeFleet.hasMembers(members, group),
+                null,
                 List.of());
     }
 
@@ -153,6 +159,7 @@ public final class JobBoard {
         Job.Status status = job.status();
         RunHistory history = job.history();
         CatalogEntry entry = catalog().entries().get(job.id());
+        String hangsOn = fleet == null ? null : fleet.whereRunHangs(job.id());
         return new JobStatus(
                 job.id(),
                 job.leadership().name(),
@@ -162,7 +169,8 @@ public final class JobBoard {
                         : entry.job().schedule(),
                 job.leadership().leader(),
                 status.leads(),
-                status.runs() || own.stream().anyMatch(ScheduledRuns::runsElsewhere),
+                status.runs() || own.stream().anyMatch(ScheduledRuns::runsElsewhere) || hangsOn != null,
+                hangsOn,
                 status.nextDue(),
                 status.overdue(),
                 entry == null ? null : entry.pause(),
@@ -177,7 +185,7 @@ public final class JobBoard {
 
     private JobStatus status(JobCatalog catalog, CatalogEntry entry) {
         Set<String> present = members.get();
-        return foreign(entry).status(entry, present, catalog.isRemoved(entry, present));
+        return foreign(entry).status(entry, present, catalog.isRemoved(entry, present), fleet);
     }
 
     private ForeignJob foreign(CatalogEntry entry) {

@@ -87,8 +87,8 @@ public final class JobEngine implements Registration {
 
     private JobBoard newBoard() {
         return fleet == null || listing == null
-                ? new JobBoard(null, environment, Set::of, group -> true, schedules)
-                : new JobBoard(listing.store(), environment, fleet::members, fleet::hasMembers, schedules);
+                ? new JobBoard(null, environment, Set::of, group -> true, null, schedules)
+                : new JobBoard(listing.store(), environment, fleet::members, fleet::hasMembers, fleet, schedules);
     }
 
     /** Sets the version of the application, for a node that announces none. */

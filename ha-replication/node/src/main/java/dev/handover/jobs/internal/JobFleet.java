@@ -21,6 +21,10 @@ public interface JobFleet {
     @Nullable
     Instant storeRestored();
 
+    /** Returns the instance on which a run of this job has outlasted its leadership; null if there is none. */
+    @Nullable
+    String whereRunHangs(String job);
+
     /** Returns whether any of them has joined the group. */
     boolean hasMembers(String group);
 

@@ -10,11 +10,9 @@ import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.internal.NodeEnvironments;
-import dev.handover.replication.internal.NodeJobPorts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +56,7 @@ public final class JobLeadership {
     private final String self;
     private final BooleanSupplier followsLeader;
     private final Environment environment;
+    private final Succession succession;
     private final long createdNanos;
     private final List<Job> jobs = new CopyOnWriteArrayList<>();
     private final List<Call> calls = new ArrayList<>(); // guarded by itself
@@ -85,6 +84,17 @@ public final class JobLeadership {
      */
     public JobLeadership(
             String name, LeadershipSource source, String self, BooleanSupplier followsLeader, Environment environment) {
+        this(name, source, self, followsLeader, environment, null);
+    }
+
+    private JobLeadership(
+            String name,
+            LeadershipSource source,
+            String self,
+            BooleanSupplier followsLeader,
+            Environment environment,
+            @Nullable HaNode node) {
+        succession = new Succession(node, source);
         this.name = name;
         this.source = source;
         this.self = self;
@@ -93,10 +103,15 @@ public final class JobLeadership {
         createdNanos = environment.nanoTime();
     }
 
-    /** Returns the view of a source that is not the group of a known node. */
-    public static JobLeadership of(String name, LeadershipSource source, Environment environment) {
+    /**
+     * Returns the view of a source that is not the group of a known node.
+     *
+     * @param node the one whose colour decides where this source may lead; null if none does
+     */
+    public static JobLeadership of(
+            String name, LeadershipSource source, Environment environment, @Nullable HaNode node) {
         BooleanSupplier follows = () -> source.current() instanceof Leadership.Following now && now.leader() != null;
-        return new JobLeadership(name, source, "", follows, environment);
+        return new JobLeadership(name, source, "", follows, environment, node);
     }
 
     /** Returns the view of a group. A leader on the other site counts as one, and a leader that is gone does not. */
@@ -108,7 +123,7 @@ public final class JobLeadership {
                     && node.isConnectedWithLeader(log.group())
                     && !log.status().role().leads();
         };
-        return new JobLeadership(name, source, node.id().value(), follows, NodeEnvironments.of(node));
+        return new JobLeadership(name, source, node.id().value(), follows, NodeEnvironments.of(node), node);
     }
 
     public String name() {
@@ -137,7 +152,17 @@ public final class JobLeadership {
         return environment;
     }
 
+    Succession succession() {
+        return succession;
+    }
+
+    /** Notes a message listener that consumes only while this instance leads. */
+    public void addListener(String listener) {
+        succession.addDependent(listener);
+    }
+
     void add(Job job) {
+        succession.addDependent(job.name());
         jobs.add(job);
     }
 

@@ -49,6 +49,14 @@ final class NodeFleet implements JobFleet {
                 .anyMatch(joined -> joined.value().equals(group));
     }
 
+    static boolean hasState(HaNode node, LeadershipSource source) {
+        return source instanceof GroupLeadership group
+                && !(node.stateMachine(group.log().group())
+                                .map(StateMachine::unwrap)
+                                .orElse(null)
+                        instanceof NoStateMachine);
+    }
+
     @Override
     public String self() {
         return node.id().value();
@@ -70,17 +78,19 @@ final class NodeFleet implements JobFleet {
     }
 
     @Override
+    public @Nullable String whereRunHangs(String job) {
+        NodeId instance = port.lingering().whereItHangs(job);
+        return instance == null ? null : instance.value();
+    }
+
+    @Override
     public boolean hasMembers(String group) {
         return hasMembers(node.members(), group);
     }
 
     @Override
     public @Nullable String whyFixed(LeadershipSource source) {
-        return source instanceof GroupLeadership group
-                        && !(node.stateMachine(group.log().group())
-                                        .map(StateMachine::unwrap)
-                                        .orElse(null)
-                                instanceof NoStateMachine)
+        return hasState(node, source)
                 ? "it follows the leader of a state machine. With a name of its own, the job could move"
                 : null;
     }

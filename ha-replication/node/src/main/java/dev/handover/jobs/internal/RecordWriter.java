@@ -65,6 +65,7 @@ final class RecordWriter {
 
     private boolean differs(ScheduleRecord record, ScheduleRecord last) {
         if (record.state() != last.state()
+                || record.leader().lingers() != last.leader().lingers()
                 || !Objects.equals(record.cancelled(), last.cancelled())
                 || !record.progress().request().equals(last.progress().request())) {
             return true;

@@ -33,8 +33,9 @@ record ScheduleRecord(
      *
      * @param name empty if it is unknown
      * @param aheadMillis how far its clock is ahead of the store's
+     * @param lingers whether its term has ended during a run that has not returned
      */
-    record Leader(String name, String version, long aheadMillis) {}
+    record Leader(String name, String version, long aheadMillis, boolean lingers) {}
 
     enum State {
         /** No run after the position has begun. */
@@ -92,6 +93,7 @@ record ScheduleRecord(
                         + RecordText.line("leader", leader.name)
                         + RecordText.line("version", leader.version)
                         + RecordText.line("ahead", leader.aheadMillis)
+                        + RecordText.line("lingers", leader.lingers ? true : null)
                         + history.encode()
                         + RecordText.line("nonce", nonce))
                 .getBytes(UTF_8);
@@ -113,7 +115,8 @@ record ScheduleRecord(
             Leader leader = new Leader(
                     values.getOrDefault("leader", ""),
                     values.getOrDefault("version", ""),
-                    Long.parseLong(values.getOrDefault("ahead", "0")));
+                    Long.parseLong(values.getOrDefault("ahead", "0")),
+                    values.containsKey("lingers"));
             return new ScheduleRecord(
                     values.getOrDefault("owner", ""),
                     leader,

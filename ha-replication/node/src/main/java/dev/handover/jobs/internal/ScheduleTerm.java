@@ -399,7 +399,7 @@ final class ScheduleTerm {
 
     /** Stores the progress and the history, as far as that is needed. */
     void save(boolean isRunning) {
-        write(plan.isFrequent() ? ScheduleRecord.State.UNRECORDED : state(isRunning));
+        write(plan.isFrequent() ? ScheduleRecord.State.UNRECORDED : state(isRunning), false);
     }
 
     /** Notes that no run is wanted from now on, unless another instance has the job. */
@@ -409,7 +409,9 @@ final class ScheduleTerm {
 
     /** Stores the exact position, after which this term begins no run. */
     void end(boolean isRunning) {
-        write(state(isRunning && !plan.isFrequent()));
+        write(
+                state(isRunning && !plan.isFrequent()),
+                isRunning && !job.leadership().leads());
     }
 
     private ScheduleRecord.State state(boolean isRunning) {
@@ -419,7 +421,7 @@ final class ScheduleTerm {
         return progress.retry() != null ? ScheduleRecord.State.OPEN : ScheduleRecord.State.IDLE;
     }
 
-    private void write(ScheduleRecord.State state) {
+    private void write(ScheduleRecord.State state, boolean lingers) {
         if (store == null || writer == null) {
             return;
         }
@@ -429,7 +431,7 @@ final class ScheduleTerm {
         Instant waiting =
                 next != null && schedule instanceof CronSchedule ? schedule.latest(progress.position(), now()) : null;
         ScheduleRecord.Leader leader =
-                new ScheduleRecord.Leader(job.leadership().self(), job.version(), aheadMillis());
+                new ScheduleRecord.Leader(job.leadership().self(), job.version(), aheadMillis(), lingers);
         writer.offer(new ScheduleRecord(
                 store.name().own(), leader, state, progress, next, waiting, cancelled, job.history()));
     }

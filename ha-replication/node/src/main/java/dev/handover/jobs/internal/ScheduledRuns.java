@@ -150,6 +150,7 @@ final class ScheduledRuns implements DueRuns {
                 || (state instanceof Waiting waiting
                         && !isOccupied()
                         && waiting.term.isDue()
+                        && leadership.succession().permitsRun(job)
                         && (plan.catchUp() == null || !job.isBusy()));
     }
 
@@ -280,7 +281,11 @@ final class ScheduledRuns implements DueRuns {
     private void lead(long epoch) {
         if (epoch != state.epoch() || (store != null && store.isOvertaken())) {
             boolean isStored = release().isDone() || !plan.needsRecord();
-            if (!isStored || isOccupied() || !isFree.getAsBoolean()) {
+            // The record of a run that lingers belongs to its instance until that has stored the result.
+            if (!isStored
+                    || isOccupied()
+                    || !isFree.getAsBoolean()
+                    || leadership.succession().lingersElsewhere(job)) {
                 return;
             }
             state = new Reading(epoch, environment.nanoTime());
@@ -294,7 +299,9 @@ final class ScheduledRuns implements DueRuns {
             name = store == null ? name : store.name();
             controls.lead();
         }
-        if (state instanceof Claiming claiming && controls.isPaused() && !claiming.claim.isRequested()) {
+        if (state instanceof Claiming claiming
+                && ((controls.isPaused() && !claiming.claim.isRequested())
+                        || !leadership.succession().permitsRun(job))) {
             giveBack();
         } else if (state instanceof Claiming claiming && claiming.term.hasExpired(claiming.claim)) {
             claiming.term.giveUp(claiming.claim.tick().due(), "the configuration store has not recorded it in time");
@@ -327,7 +334,12 @@ final class ScheduledRuns implements DueRuns {
                 return;
             }
         }
-        Registration counted = leadership.begin(Thread.currentThread(), () -> {}, this::stored);
+        Registration awaited = leadership.succession().begin(job, false);
+        if (awaited == null) {
+            return;
+        }
+        Registration counted =
+                leadership.begin(Thread.currentThread(), () -> {}, () -> stored().thenRun(awaited::close));
         try {
             // A former leader must not claim a run. Without a claim, the job's own confirmation is enough.
             Claiming made = plan.isFrequent() || leading.isValid() ? claim() : null;

@@ -18,6 +18,8 @@
  * <li>The {@code RunPolicy} decides what follows: {@code AtMostOnce} or {@code AtLeastOnce}.
  * <li>{@code Resignation} transfers the election if this leader cannot do its jobs. {@code FreeThreads} finds an
  *     instance for a job that waits for a thread. At a stop, {@code JobLeadership.suspend} lets the calls end first.
+ * <li>{@code Succession} lets a run finish before a release moves its election, and keeps the next leader from a job
+ *     whose interrupted run has not returned.
  * </ol>
  *
  * <p>For plain Java, {@code NodeJobs} has the threads, and {@code TaskCall} calls the task. In the Spring Boot starter,

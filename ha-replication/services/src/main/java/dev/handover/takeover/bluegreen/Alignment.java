@@ -8,6 +8,7 @@ import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.TransferResult;
+import dev.handover.replication.internal.NodeColours;
 import dev.handover.replication.internal.settings.ReplicaLimits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ import org.slf4j.Logger;
  * Transfers every group that is led by an instance of the wrong colour to an instance of the live colour (R18). It does
  * so in a switch, in a roll-back, and after a failover, so leaders always return to the colour in the record. It also
  * sets the preferred nodes of this node. Otherwise a higher priority in the other colour would take the leadership back
- * (R23). Used on the loop.
+ * (R23). An election moves when its {@link FinishingRuns} have ended. Used on the loop.
  */
 final class Alignment {
     private static final Logger LOG = Loggers.of(Alignment.class);
@@ -65,7 +66,9 @@ final class Alignment {
             Configuration configuration = status.configuration();
             if (status.role() != Role.LEADER || configuration == null) {
                 ledSince.remove(log.group());
-            } else if (!wasJustGiven(log.group(), configuration) && !isLive) {
+            } else if (!wasJustGiven(log.group(), configuration)
+                    && !isLive
+                    && !NodeColours.of(instance.node()).isFinishing(log.group())) {
                 List<NodeId> targets = best(log.group(), ReplicaLimits.heirs(status), live);
                 if (!targets.isEmpty()) {
                     transfer(log, targets.get(place % targets.size()), record, caller);

@@ -188,15 +188,18 @@ public final class BlueGreen implements AutoCloseable {
                 conductor.tick(evidence);
                 SwitchRecord record = conductor.record();
                 CommandVeto.update(instance, record); // before this instance reports the step as done
+                if (record != null) {
+                    liveWatch.tick(record, evidence);
+                }
+                // From here on, the old colour begins no run. So an election without one can be reported and moved.
+                instance.claim().publish(whyJobsWait(record), !isRejected(record), liveWatch.outage());
                 participant.tick(record, evidence);
                 if (record != null) {
                     alignment.tick(record, evidence.reports(), conductor.caller());
-                    liveWatch.tick(record, evidence);
                     reconcile(record, evidence);
                     watchRelease(record, evidence);
                     views.update(record, evidence, conductor.waitsFor(), !regression.isEmpty());
                 }
-                instance.claim().publish(whyJobsWait(record), liveWatch.outage());
                 notifyIfChanged(record == null ? unknown : statusOf(record, evidence));
                 if (record != null) {
                     awaited.tick(record);
@@ -237,11 +240,15 @@ public final class BlueGreen implements AutoCloseable {
         if (record == null) {
             return conductor.hasHeard() ? null : "the live colour is not known yet";
         }
-        boolean standsIn =
-                liveWatch.mayStandIn() && !record.versions().isRejected(instance.colour(), instance.version());
+        boolean standsIn = liveWatch.mayStandIn() && !isRejected(record);
         return standsIn || record.live().equals(instance.colour())
                 ? null
                 : "jobs run on the live colour " + record.live();
+    }
+
+    /** A version that was rolled back, or left by going back, may do harm. So its runs are interrupted. */
+    private boolean isRejected(@Nullable SwitchRecord record) {
+        return record != null && record.versions().isRejected(instance.colour(), instance.version());
     }
 
     private SwitchStatus statusOf(SwitchRecord record, Evidence evidence) {

@@ -188,12 +188,21 @@ final class Checks {
         return List.copyOf(hanging);
     }
 
+    /** The runs that the old colour still finishes. */
+    static List<String> finishing(Switching current, Evidence evidence) {
+        return evidence.reports().values().stream()
+                .filter(report -> report.colour().equals(current.from())
+                        && !report.finishing().jobs().isEmpty())
+                .map(report -> "a run of " + words(report.finishing().jobs()) + " on " + report.node())
+                .toList();
+    }
+
     /** What the old colour still has, and no switch can move. */
     static List<String> leftBehind(Switching current, Evidence evidence) {
-        List<String> left = new ArrayList<>();
+        List<String> left = new ArrayList<>(finishing(current, evidence));
         for (Evidence.OtherGroup other : evidence.others()) {
             NodeId leader = other.view().leader();
-            if (leader != null && evidence.isOf(leader, current.from())) {
+            if (leader != null && evidence.isOf(leader, current.from()) && !evidence.isFinishing(other.view())) {
                 left.add("group " + other.view().group());
             }
         }
@@ -227,11 +236,12 @@ final class Checks {
                 .toList();
     }
 
-    /** In-sync instances of the old colour that have not drained yet. */
+    /** In-sync instances of the old colour that have not drained yet, except those that finish a run. */
     static List<String> undrained(Switching current, Evidence evidence) {
         return evidence.reports().values().stream()
                 .filter(report -> report.colour().equals(current.from())
-                        && evidence.inSync().contains(report.node()))
+                        && evidence.inSync().contains(report.node())
+                        && report.finishing().jobs().isEmpty())
                 .filter(report ->
                         !report.takesPartIn(current) || report.drain().state() == InstanceReport.State.PENDING)
                 .map(report -> report.node().toString())

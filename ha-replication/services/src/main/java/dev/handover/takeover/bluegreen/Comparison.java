@@ -36,7 +36,8 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
         } catch (RuntimeException e) {
             whole = new Finding(Verdict.UNDECIDED, Passwords.masked("the analysis threw " + e));
         }
-        Finding parts = new SignalAnalysis(old, fresh, analysis).judge(current.plan(), baked, reported());
+        Finding parts =
+                new SignalAnalysis(old, fresh, analysis).judge(current.plan(), baked, reported(), this::isDelayed);
         if (parts.verdict() == Verdict.FAIL) {
             return new Finding(
                     Verdict.FAIL, (whole.verdict() == Verdict.FAIL ? whole.reason() + "; " : "") + parts.reason());
@@ -46,6 +47,11 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
         return new Finding(
                 whole.verdict() == Verdict.PASS ? parts.verdict() : Verdict.UNDECIDED,
                 whole.reason() + "; " + parts.reason());
+    }
+
+    /** Returns whether the new version has had to wait with this signal for a run of the old one. */
+    private boolean isDelayed(String signal) {
+        return reports(current.from()).anyMatch(report -> report.finishing().delays(signal));
     }
 
     private boolean hasEarlierRelease() {

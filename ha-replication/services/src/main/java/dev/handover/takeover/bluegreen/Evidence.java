@@ -148,10 +148,16 @@ record Evidence(
         return found;
     }
 
-    /** Returns the groups that no instance of the colour leads. */
+    /** Returns the groups that no instance of the colour leads, except elections whose leader finishes a run. */
     List<GroupView> notLedBy(String colour) {
         return groupsOf(colour).stream()
                 .filter(group -> group.leader() == null || !isOf(group.leader(), colour))
+                .filter(group -> !isFinishing(group))
                 .toList();
+    }
+
+    boolean isFinishing(GroupView group) {
+        InstanceReport leader = group.leader() == null ? null : reports.get(group.leader());
+        return leader != null && leader.finishing().keeps(group.group());
     }
 }

@@ -96,7 +96,8 @@ record InstanceReport(
             boolean refuses,
             List<String> overdue,
             @Nullable Standby standby,
-            Signals signals) {}
+            Signals signals,
+            FinishingRuns finishing) {}
 
     /**
      * Whether an operator can go back to the instance.
@@ -170,6 +171,10 @@ record InstanceReport(
         return vitals == null ? "" : vitals.unfit();
     }
 
+    FinishingRuns finishing() {
+        return vitals == null ? FinishingRuns.NONE : vitals.finishing();
+    }
+
     Signals signals() {
         return vitals == null ? Signals.NONE : vitals.signals();
     }
@@ -216,6 +221,7 @@ record InstanceReport(
             fields.put("unfit", vitals.unfit()).put("ready", vitals.ready()).put("bakedMillis", vitals.bakedMillis());
             fields.put("refuses", vitals.refuses()).putAll("overdue", vitals.overdue());
             vitals.signals().encode(fields);
+            vitals.finishing().encode(fields);
             Standby standby = vitals.standby();
             if (standby != null) {
                 fields.put("notReady", standby.notReady())
@@ -259,7 +265,8 @@ record InstanceReport(
                                 fields.has("refuses") && Boolean.parseBoolean(fields.text("refuses")),
                                 fields.parts("overdue"),
                                 Standby.decode(fields),
-                                Signals.decode(fields))
+                                Signals.decode(fields),
+                                FinishingRuns.decode(fields))
                         : null);
     }
 }

@@ -40,6 +40,8 @@ final class Participant {
     private final boolean asksWhenIdle;
     private final List<String> ignoredSignals;
     private final BalancerCheck balancer;
+    private final FinishingRuns.Tracker runs = new FinishingRuns.Tracker();
+    private FinishingRuns finishing = FinishingRuns.NONE;
     private Signals signals = Signals.NONE;
     private String notReady = InstanceReport.Standby.NOT_ASKED;
     private boolean wasLive;
@@ -96,7 +98,8 @@ final class Participant {
                 refuses,
                 overdue,
                 new InstanceReport.Standby(whyNotReady(), drained, wasLive),
-                signals)));
+                signals,
+                finishing)));
     }
 
     /** The readiness of a drained instance counts only after its next warm-up. */
@@ -136,6 +139,7 @@ final class Participant {
         List<ReplicatedLog> covered = instance.covered();
         unfit = replicas.problem(covered);
         refuses = refusesTraffic();
+        finishing = runs.update(instance.claim().finishing(), instance.now());
         instance.traffic().tick();
         boolean isLive = record != null && record.live().equals(instance.colour());
         balancer.update(isLive, unfit.isEmpty() && !refuses && !drained);
@@ -203,7 +207,8 @@ final class Participant {
                 }
             }
             case DRAIN -> {
-                if (isOld && !begun && balancer.hasMovedOn()) {
+                // The hook may close what a run still uses.
+                if (isOld && !begun && balancer.hasMovedOn() && finishing.jobs().isEmpty()) {
                     drain(current);
                 }
             }

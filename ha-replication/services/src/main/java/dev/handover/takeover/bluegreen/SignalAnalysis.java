@@ -51,8 +51,11 @@ final class SignalAnalysis {
         return Signals.isJob(signal) ? jobs : Signals.isListener(signal) ? listeners : routes;
     }
 
-    /** @param reported the time that the outcomes of the new version cover */
-    Finding judge(SwitchPlan plan, Duration baked, Duration reported) {
+    /**
+     * @param reported the time that the outcomes of the new version cover
+     * @param isDelayed whether the old version has kept the new one from the work of a signal
+     */
+    Finding judge(SwitchPlan plan, Duration baked, Duration reported, Predicate<String> isDelayed) {
         boolean timedOut = baked.compareTo(plan.timeout(SwitchStep.BAKE)) >= 0;
         MissingWork missing = new MissingWork(old, fresh, reported, plan);
         Difference worst = missing.refusalsOfService(requests);
@@ -64,7 +67,7 @@ final class SignalAnalysis {
         if (analysis instanceof DefaultAnalysis settings) {
             worst = worst.or(routes.judgeTogether(reported))
                     .or(listeners.judgeTogether(reported))
-                    .or(silence(missing, settings.minRequests()));
+                    .or(silence(missing, settings.minRequests(), isDelayed));
         }
         if (worst.isAtLeast(timedOut ? Strength.LASTING : Strength.CERTAIN)) {
             return new Finding(Verdict.FAIL, worst.toString());
@@ -75,10 +78,10 @@ final class SignalAnalysis {
                 summary(isOpen ? "inconclusive: " + worst.what() : ""));
     }
 
-    private Difference silence(MissingWork missing, @Nullable Long minRequests) {
+    private Difference silence(MissingWork missing, @Nullable Long minRequests, Predicate<String> isDelayed) {
         Difference worst = minRequests == null ? missing.silenceOfService(requests) : Difference.NONE;
         for (String signal : signals) {
-            if (minRequests == null || minRequests > 0 || Signals.isJob(signal)) {
+            if ((minRequests == null || minRequests > 0 || Signals.isJob(signal)) && !isDelayed.test(signal)) {
                 worst = worst.or(missing.silenceOf(signal));
             }
         }

@@ -262,13 +262,16 @@ final class SwitchCore {
                                 report.takesPartIn(current) && report.drain().isFailed())
                         .map(report -> report.node() + ": " + report.drain().detail())
                         .toList();
+                String done = Checks.finishing(current, evidence).isEmpty() ? "drained" : "the new version serves";
                 return to(
                         current,
                         COMMITTED,
-                        failed.isEmpty() ? "drained" + leftBehind() : "the drain failed: " + words(failed));
+                        (failed.isEmpty() ? done : "the drain failed: " + words(failed)) + leftBehind());
             }
             String waiting = "the drain of " + pending + " is not done";
-            return timedOut() ? to(current, COMMITTED, waiting + " within " + timeout()) : Decision.waiting(waiting);
+            return timedOut()
+                    ? to(current, COMMITTED, waiting + " within " + timeout() + leftBehind())
+                    : Decision.waiting(waiting);
         }
 
         private Decision rolledBack() {

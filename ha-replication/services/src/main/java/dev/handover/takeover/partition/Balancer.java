@@ -11,6 +11,7 @@ import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.TransferResult;
+import dev.handover.replication.internal.NodeColours;
 import dev.handover.replication.internal.settings.ReplicaLimits;
 import dev.handover.takeover.partition.PartitionHost.Presence;
 import java.util.ArrayList;
@@ -240,10 +241,13 @@ final class Balancer {
     }
 
     /**
-     * Returns whether a move that only balances the load waits for the runs that it found when it became due. Later
-     * runs do not count, or a busy partition would never move.
+     * Returns whether a move waits for runs. One that only balances the load waits for those that it found when it
+     * became due. Later runs do not count, or a busy partition would never move.
      */
     private boolean waitsForJob(Partition partition, long now) {
+        if (NodeColours.of(node).isFinishing(logs.get(partition.id()).group())) {
+            return true;
+        }
         SortedMap<NodeId, Integer> ranks =
                 node.leaderRanks(logs.get(partition.id()).group());
         int own = ranks.getOrDefault(node.id(), 0);

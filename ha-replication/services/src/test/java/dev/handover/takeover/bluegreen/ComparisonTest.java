@@ -276,7 +276,8 @@ class ComparisonTest {
                             false,
                             List.of(),
                             new InstanceReport.Standby("", false, true),
-                            monitor.signalsSinceMark(baseline, ignored)));
+                            monitor.signalsSinceMark(baseline, ignored),
+                            FinishingRuns.NONE));
         }
     }
 }

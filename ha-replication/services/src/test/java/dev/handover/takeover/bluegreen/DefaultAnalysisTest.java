@@ -82,11 +82,15 @@ class DefaultAnalysisTest {
     @CsvSource({
         "job,FAIL,job mail had steady work",
         "listener,FAIL,listener mail had steady work",
-        "neither,PASS,did not run"
+        "neither,PASS,did not run",
+        "delayed job,PASS,did not run",
+        "delayed listener,PASS,did not run"
     })
     void shouldMissOnlySteadyWorkThatTheNewVersionStillHas(String kept, Verdict verdict, String reason) {
-        played.fresh.declareJob(kept.equals("job") ? "mail" : "other");
-        played.fresh.declareListener(kept.equals("listener") ? "mail" : "other");
+        played.finishing =
+                new FinishingRuns(List.of(), List.of(), List.of(kept.startsWith("delayed") ? "mail" : "other"));
+        played.fresh.declareJob(kept.endsWith("job") ? "mail" : "other");
+        played.fresh.declareListener(kept.endsWith("listener") ? "mail" : "other");
 
         Finding finding = played.play(900, monitor -> {
             answer(monitor, 5, 200);

@@ -35,6 +35,8 @@ final class PlayedSwitch {
     final TrafficMonitor old = new TrafficMonitor(now::get);
     final TrafficMonitor fresh = new TrafficMonitor(now::get);
     SwitchAnalysis analysis = DefaultAnalysis.DEFAULTS;
+    /** What the old version reports. */
+    FinishingRuns finishing = FinishingRuns.NONE;
     /** Time since the switch. The new version gets the work from 1 on. */
     int second;
 
@@ -84,6 +86,7 @@ final class PlayedSwitch {
                         false,
                         List.of(),
                         null,
-                        monitor.signalsSinceMark(baseline, List.of())));
+                        monitor.signalsSinceMark(baseline, List.of()),
+                        monitor == old ? finishing : FinishingRuns.NONE));
     }
 }

@@ -182,7 +182,10 @@ class SwitchCoreTest {
         reach(BAKE);
         inStep = plan().bakeTime().toNanos();
         InstanceReport whole = reports.get(G2);
-        reports.put(G2, whole.with(new InstanceReport.Vitals("", true, 59_999, false, List.of(), null, Signals.NONE)));
+        reports.put(
+                G2,
+                whole.with(new InstanceReport.Vitals(
+                        "", true, 59_999, false, List.of(), null, Signals.NONE, FinishingRuns.NONE)));
         assertThat(waits()).isEqualTo("[g2] have no recent report of the whole bake time");
 
         reports.put(G2, whole);
@@ -531,7 +534,8 @@ class SwitchCoreTest {
                         drain,
                         null,
                         TrafficSample.none(),
-                        new InstanceReport.Vitals("", true, 60_000, false, List.of(), null, Signals.NONE)));
+                        new InstanceReport.Vitals(
+                                "", true, 60_000, false, List.of(), null, Signals.NONE, FinishingRuns.NONE)));
     }
 
     /** Who has stopped automatic actions. */

@@ -31,7 +31,7 @@ final class ElectionColours implements DestructionAwareBeanPostProcessor {
             colours.stream().filter(InstanceColour::isUsed).forEach(colour -> {
                 election.setEligible(false);
                 jobs.ifAvailable(running -> awaitCallsBeforeRelease(election, running));
-                registrations.put(election, colour.onJobs(election::setEligible));
+                registrations.put(election, colour.onJobs(election, election::setEligible));
             });
         }
         return bean;

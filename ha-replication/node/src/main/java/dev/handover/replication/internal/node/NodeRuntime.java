@@ -26,6 +26,7 @@ import dev.handover.replication.internal.store.CommitAnswers;
 import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.PauseDetector;
 import dev.handover.replication.internal.threads.SnapshotThread;
+import dev.handover.replication.internal.values.ColourClaims;
 import dev.handover.replication.internal.values.ElectionLines;
 import dev.handover.replication.internal.values.SharedResources;
 import dev.handover.replication.protocol.PreferredMoves;
@@ -78,6 +79,7 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
     private final SlownessMonitor slowness;
     private final CommitAnswers commitAnswers;
     private final PreferredMoves preferredMoves = new PreferredMoves();
+    private final ColourClaims colours = new ColourClaims();
     private final @Nullable SitePeers sitePeers;
     private final @Nullable SiteStart siteStart;
     private final ClusterSecret secret;
@@ -411,7 +413,11 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
 
     @Override
     public boolean runsJob(GroupId group) {
-        return shutdown().jobs().isRunning(group, false);
+        return shutdown().jobs().isRunning(group, false) || colours.isFinishing(group);
+    }
+
+    public ColourClaims colours() {
+        return colours;
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.threads.ClosingThread;
 import dev.handover.replication.internal.values.DependentParts;
 import dev.handover.replication.internal.values.JobPort;
+import dev.handover.replication.internal.values.LingeringRuns;
 import dev.handover.replication.internal.values.SharedResources;
 import dev.handover.replication.protocol.ReplicaLimit;
 import java.time.Duration;
@@ -56,7 +57,14 @@ public final class NodeShutdown {
         jobs = new JobPort(
                 node.options().timeouts().drain(),
                 node.options().attributes().getOrDefault(MemberAttributes.VERSION, ""),
-                (group, avoids) -> node.membership().avoid(group, avoids));
+                (group, avoids) -> node.membership().avoid(group, avoids),
+                new LingeringRuns(
+                        environment,
+                        node.self(),
+                        node.options().timeouts().jobPatience(),
+                        list -> node.connected()
+                                .forEach(peer -> node.transport().send(peer, list)),
+                        peer -> node.peers().hasEnded(peer)));
     }
 
     public JobPort jobs() {

@@ -563,7 +563,7 @@ public final class Peers implements TransportListener {
             }
             return; // it may belong to another cluster
         }
-        if (operations.received(envelope)) {
+        if (node.shutdown().jobs().lingering().received(envelope) || operations.received(envelope)) {
             return;
         }
         if (message instanceof Message.AdminRequest request) {

@@ -25,6 +25,7 @@ public final class ColourClaims {
     private final List<Claim> claims = new CopyOnWriteArrayList<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Set<GroupId> jobs = new ConcurrentSkipListSet<>();
+    private final ColourRuns runs = new ColourRuns(this::isYielding, this::changed);
 
     /** Takes the runs of jobs in plain Java, for the comparison of two versions. */
     public interface RunReports {
@@ -43,6 +44,7 @@ public final class ColourClaims {
         private final boolean namesNone;
         private volatile @Nullable RunReports reports;
         private volatile @Nullable String jobsWait = "the live colour is not known yet";
+        private volatile boolean letsRunsFinish;
         private volatile String outage = "";
         private volatile boolean standIn;
         private volatile Supplier<@Nullable ReleaseView> view = () -> null;
@@ -67,15 +69,26 @@ public final class ColourClaims {
          * Publishes the state of the service.
          *
          * @param whyJobsWait null if this instance may run jobs
+         * @param runsFinish whether the runs in progress keep their elections nevertheless
          * @param whyNothingIsLive empty if the live colour has an instance
          */
-        public void publish(@Nullable String whyJobsWait, String whyNothingIsLive) {
-            boolean changes = (jobsWait == null) != (whyJobsWait == null);
+        public void publish(@Nullable String whyJobsWait, boolean runsFinish, String whyNothingIsLive) {
+            boolean changes = (jobsWait == null) != (whyJobsWait == null) || letsRunsFinish != runsFinish;
+            letsRunsFinish = runsFinish;
             jobsWait = whyJobsWait;
             outage = whyNothingIsLive;
             if (changes) {
-                listeners.forEach(Runnable::run);
+                changed();
             }
+        }
+
+        /** Returns the runs that this instance finishes although its colour is no longer live. */
+        public List<ColourRuns.Run> finishing() {
+            return jobsWait == null || !letsRunsFinish
+                    ? List.of()
+                    : runs.all().stream()
+                            .filter(run -> ownerOf(run.election()) == this)
+                            .toList();
         }
 
         /** Publishes the source of the operators' view, which returns null until the live colour is known. */
@@ -132,10 +145,10 @@ public final class ColourClaims {
                 .orElse("");
     }
 
-    private @Nullable Claim ownerOf(GroupId group) {
+    private @Nullable Claim ownerOf(Object election) {
         Claim first = null;
         for (Claim claim : claims) {
-            if (claim.named.contains(group)) {
+            if (election instanceof GroupId group && claim.named.contains(group)) {
                 return claim;
             } else if (first == null || ORDER.compare(claim, first) < 0) {
                 first = claim;
@@ -144,15 +157,34 @@ public final class ColourClaims {
         return first;
     }
 
-    /** Returns why this node does not do the leader's work of a group, even if it leads; null if it does. */
-    public @Nullable String whyJobWaits(GroupId group) {
-        Claim owner = ownerOf(group);
-        return owner == null ? null : owner.jobsWait;
+    /**
+     * Returns why this node does not do the leader's work, even if it leads; null if it does.
+     *
+     * @param election the id of a group, or a source of leadership that is no group
+     */
+    public @Nullable String whyJobWaits(Object election) {
+        Claim owner = ownerOf(election);
+        String reason = owner == null ? null : owner.jobsWait;
+        return reason == null || isFinishing(election) ? null : reason;
     }
 
-    /** Returns whether this node does work that belongs to no group. */
-    public boolean runsJobs() {
-        return claims.stream().min(ORDER).map(claim -> claim.jobsWait == null).orElse(true);
+    public ColourRuns runs() {
+        return runs;
+    }
+
+    private boolean isYielding(Object election) {
+        Claim owner = ownerOf(election);
+        return owner != null && owner.jobsWait != null;
+    }
+
+    /** Returns whether the election stays on this node only until its present runs have ended. */
+    public boolean isFinishing(Object election) {
+        Claim owner = ownerOf(election);
+        return owner != null && owner.jobsWait != null && owner.letsRunsFinish && runs.has(election);
+    }
+
+    private void changed() {
+        listeners.forEach(Runnable::run);
     }
 
     /** Calls the listener when a service begins or ceases to hold jobs back. It must not block. */

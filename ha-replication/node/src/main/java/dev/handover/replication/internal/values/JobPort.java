@@ -31,12 +31,14 @@ public final class JobPort {
     private final Duration drainTimeout;
     private final String version;
     private final BiConsumer<GroupId, Boolean> avoidance;
+    private final LingeringRuns lingering;
     private volatile @Nullable Attachment attached;
     private volatile @Nullable Instant storeRestored;
     private volatile boolean closed;
 
     public JobPort(
-            Duration drainTimeout, String version, BiConsumer<GroupId, Boolean> avoidance) {
+            Duration drainTimeout, String version, BiConsumer<GroupId, Boolean> avoidance, LingeringRuns lingering) {
+        this.lingering = lingering;
         this.drainTimeout = drainTimeout;
         this.version = version;
         this.avoidance = avoidance;
@@ -48,6 +50,10 @@ public final class JobPort {
             attached = factory.get();
         }
         return attached;
+    }
+
+    public LingeringRuns lingering() {
+        return lingering;
     }
 
     public Duration drainTimeout() {

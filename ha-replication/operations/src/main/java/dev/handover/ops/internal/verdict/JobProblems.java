@@ -47,9 +47,12 @@ public final class JobProblems {
         return job.running() ? "running" : "waiting";
     }
 
-    /** Returns whether the present run has passed its time limit, and has not ended. */
+    /** Returns whether the present run has passed its time limit or outlasted its leadership, and has not ended. */
     private static boolean hangs(JobStatus job) {
         Instant start = job.last().start();
+        if (job.hangsOn() != null) {
+            return true;
+        }
         return job.running()
                 && start != null
                 && job.runs().stream()
@@ -92,12 +95,15 @@ public final class JobProblems {
         String first = names.size() == 1 ? "" : job.name() + ": ";
         String id = job.id().matches("[\\w./-]+") ? job.id() : "'" + job.id().replace("'", "'\\''") + "'";
         RunResult run = lastFailure(job).orElse(null);
-        if (hangs(job) && run != null) {
+        String hangsOn = job.hangsOn();
+        String hanging = hangsOn != null
+                ? "A run has lost its leadership and ignores its interrupt (on " + host(seen, hangsOn) + ")"
+                : run == null ? null : "A run has passed its time limit and ignores its interrupt" + where(seen, run);
+        if (hangs(job) && hanging != null) {
             return new Problem(
                     state,
                     Words.subject("job", names, "hangs", "hang"),
-                    first + "A run has passed its time limit and ignores its interrupt" + where(seen, run)
-                            + ". No other can begin.",
+                    first + hanging + ". No other can begin.",
                     "Take a thread dump of that instance, and restart it. Give the job's sockets time-outs.",
                     "",
                     "");
@@ -145,10 +151,14 @@ public final class JobProblems {
                 + " The instance's log has the details.";
     }
 
-    private static String where(Observation seen, RunResult run) {
-        String host = Words.node(run.instance())
+    private static String host(Observation seen, String instance) {
+        return Words.node(instance)
                 .map(HostNames.of(seen.facts().profiles().values(), Map.of()))
-                .orElse(run.instance());
-        return " (on " + host + (run.version().isEmpty() ? "" : ", version " + run.version()) + ")";
+                .orElse(instance);
+    }
+
+    private static String where(Observation seen, RunResult run) {
+        return " (on " + host(seen, run.instance()) + (run.version().isEmpty() ? "" : ", version " + run.version())
+                + ")";
     }
 }

@@ -90,6 +90,9 @@ final class ContainerGate {
         stops = false;
         if (thread == null) {
             leadership = leader;
+            if (leader != null) {
+                leader.jobs().addListener(listener.name());
+            }
             container.keepHeld();
             Thread own = new Thread(this::run, "handover-listener-" + listener.name());
             own.setDaemon(false); // like the container's threads, it keeps a worker without a web server alive

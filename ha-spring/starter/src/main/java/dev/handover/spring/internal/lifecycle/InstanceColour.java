@@ -46,14 +46,14 @@ public final class InstanceColour implements SmartInitializingSingleton {
         return !services.isEmpty() && services.stream().allMatch(BlueGreen::isLive);
     }
 
-    /** Reports whether this colour runs jobs, as soon as that is known and after each change. */
-    public Registration onJobs(Consumer<Boolean> listener) {
+    /** Reports whether this instance may lead the election, as soon as that is known and after each change. */
+    public Registration onJobs(Object election, Consumer<Boolean> listener) {
         CompletableFuture<Registration> registered = known.thenApply(nothing -> {
             HaNode node = beans.getBeanProvider(HaNode.class).getIfUnique();
             Runnable report = () -> {
                 synchronized (this) { // keeps the reports in order
                     listener.accept(
-                            node == null ? isLive() : NodeColours.of(node).runsJobs());
+                            node == null ? isLive() : NodeColours.of(node).whyJobWaits(election) == null);
                 }
             };
             List<Registration> parts = node == null

@@ -185,7 +185,8 @@ public final class LeadershipSources implements DisposableBean {
     }
 
     private Named named(String name, LeadershipSource source, @Nullable NodeElections elections) {
-        HaNode node = source instanceof GroupLeadership
+        boolean isElection = ZooKeeperTypes.ELECTION.isInstance(source);
+        HaNode node = isElection || source instanceof GroupLeadership
                 ? beans.getBeanProvider(HaNode.class).getIfUnique()
                 : null;
         RunningJobs running = jobs;
@@ -193,7 +194,8 @@ public final class LeadershipSources implements DisposableBean {
                 || running == null
                 || !(source instanceof GroupLeadership group)
                 || !group.log().status().self().node().equals(node.id())) {
-            JobLeadership plain = JobLeadership.of(name, source, Environment.SYSTEM);
+            JobLeadership plain = JobLeadership.of(
+                    name, source, Environment.SYSTEM, isElection && node != null && node.id() != null ? node : null);
             return new Named(
                     plain,
                     source instanceof Everywhere ? ownEngine : engine(),

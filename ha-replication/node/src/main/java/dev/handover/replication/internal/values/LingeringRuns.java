@@ -1,0 +1,154 @@
+package dev.handover.replication.internal.values;
+
+import dev.handover.NodeId;
+import dev.handover.Registration;
+import dev.handover.ReplicaId;
+import dev.handover.internal.Environment;
+import dev.handover.replication.protocol.Message;
+import dev.handover.replication.transport.Envelope;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells all nodes which runs of jobs <i>linger</i>: their leadership has ended, and they have not returned. An interrupt
+ * does not end a call of JDBC, for example. The next leader does not begin such a job.
+ *
+ * <p>A node with lingering runs sends their jobs' ids to its peers several times a second, and an empty list after the
+ * last one. The list counts until its sender has ended, or has been silent for as long as a leader may be. It goes
+ * directly, because the sender may have lost the store. It has the form of an answer to no question, which earlier
+ * releases ignore. Any thread. Does not block.
+ */
+public final class LingeringRuns {
+    private static final long REQUEST_ID = Long.MIN_VALUE;
+    private static final long PERIOD_MILLIS = 250;
+    private static final long SHORTEST_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** Most runs return soon after their interrupt, which is nothing for an operator. */
+    private static final long HANGS_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final class Watched {
+        final String job;
+        final BooleanSupplier isOutdated;
+
+        Watched(String job, BooleanSupplier isOutdated) {
+            this.job = job;
+            this.isOutdated = isOutdated;
+        }
+    }
+
+    /** @param sinceNanos when each job was first on the list */
+    private record Announced(Map<String, Long> sinceNanos, long receivedNanos) {}
+
+    private final Environment environment;
+    private final NodeId self;
+    private final long silenceNanos;
+    private final Consumer<Envelope> toAllPeers;
+    private final Predicate<NodeId> hasEnded;
+    private final Set<Watched> watched = ConcurrentHashMap.newKeySet();
+    // Guarded by this:
+    private final Map<NodeId, Announced> announced = new TreeMap<>();
+    private boolean isWatching;
+
+    public LingeringRuns(
+            Environment environment,
+            NodeId self,
+            Duration patience,
+            Consumer<Envelope> toAllPeers,
+            Predicate<NodeId> hasEnded) {
+        this.environment = environment;
+        this.self = self;
+        this.toAllPeers = toAllPeers;
+        this.hasEnded = hasEnded;
+        silenceNanos = Math.max(SHORTEST_SILENCE_NANOS, patience.toNanos());
+    }
+
+    /** Watches a run of this node until the registration is closed, and announces it while it is outdated. */
+    public synchronized Registration watch(String job, BooleanSupplier isOutdated) {
+        Watched run = new Watched(job, isOutdated);
+        watched.add(run);
+        if (!isWatching) {
+            continueWatching();
+        }
+        return () -> watched.remove(run);
+    }
+
+    private void announce() {
+        try {
+            List<String> jobs = watched.stream()
+                    .filter(run -> run.isOutdated.getAsBoolean())
+                    .map(run -> run.job)
+                    .sorted()
+                    .toList();
+            if (note(self, jobs)) {
+                Message list = new Message.AdminReply(REQUEST_ID, true, String.join("\n", jobs));
+                toAllPeers.accept(new Envelope(OpsChannel.GROUP, new ReplicaId(self, new UUID(0, 0)), list));
+            }
+        } finally {
+            continueWatching();
+        }
+    }
+
+    private synchronized void continueWatching() {
+        isWatching = !watched.isEmpty() || announced.containsKey(self);
+        if (isWatching) {
+            environment.timers().after(PERIOD_MILLIS, TimeUnit.MILLISECONDS, this::announce);
+        }
+    }
+
+    /** Processes a message, and returns whether it was a list of lingering runs. */
+    public boolean received(Envelope envelope) {
+        if (envelope.message() instanceof Message.AdminReply list && list.requestId() == REQUEST_ID) {
+            note(envelope.from().node(), list.text().lines().toList());
+            return true;
+        }
+        return false;
+    }
+
+    /** Returns whether this list or the previous one of that node has a job. */
+    private synchronized boolean note(NodeId node, Collection<String> jobs) {
+        long now = environment.nanoTime();
+        Announced before = announced.remove(node);
+        Map<String, Long> since = new HashMap<>();
+        jobs.forEach(job -> since.put(job, before == null ? now : before.sinceNanos.getOrDefault(job, now)));
+        if (!jobs.isEmpty()) {
+            announced.put(node, new Announced(since, now));
+        }
+        return before != null || !jobs.isEmpty();
+    }
+
+    /** Returns whether another node still executes a run of this job. */
+    public boolean isElsewhere(String job) {
+        return find(job, 0, node -> !node.equals(self)) != null;
+    }
+
+    /** Returns the node on which a run of this job has lingered for seconds; null if there is none. */
+    public @Nullable NodeId whereItHangs(String job) {
+        return find(job, HANGS_NANOS, any -> true);
+    }
+
+    private synchronized @Nullable NodeId find(String job, long leastNanos, Predicate<NodeId> counts) {
+        long now = environment.nanoTime();
+        announced
+                .entrySet()
+                .removeIf(one -> !one.getKey().equals(self)
+                        && (now - one.getValue().receivedNanos > silenceNanos || hasEnded.test(one.getKey())));
+        for (Map.Entry<NodeId, Announced> one : announced.entrySet()) {
+            Long since = one.getValue().sinceNanos.get(job);
+            if (since != null && now - since >= leastNanos && counts.test(one.getKey())) {
+                return one.getKey();
+            }
+        }
+        return null;
+    }
+}
