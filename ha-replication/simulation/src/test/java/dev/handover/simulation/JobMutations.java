@@ -20,6 +20,18 @@ final class JobMutations {
                     "JobTenure",
                     "lengthNanos / 5 * 4",
                     "lengthNanos * 2"),
+            NodeMutation.of(
+                    "release-moves-a-running-job",
+                    HarmlessEvents.class,
+                    "Alignment",
+                    "&& !NodeColours.of(instance.node()).isFinishing(log.group())",
+                    ""),
+            NodeMutation.of(
+                    "release-moves-a-running-partition",
+                    HarmlessEvents.class,
+                    "Balancer",
+                    "NodeColours.of(node).isFinishing(logs.get(partition.id()).group())",
+                    "false"),
             ofRuns("call-does-not-wait", "JobLeadership", "&& mayWait()", "&& false"),
             ofRuns("tick-does-not-wait", "ScheduleTerm", "due.minusNanos(1), OVERTAKEN", "due, OVERTAKEN"),
             ofRuns(

@@ -102,8 +102,8 @@ class NodeMutationTest {
         if (!found.isEmpty()) {
             long seed = Long.parseLong(found.substring("seed ".length(), found.indexOf(':')));
             FutureTask<String> control = new FutureTask<>(() -> failureOf(ORIGINAL.get(), seed, workload));
-            FutureTask<String> shared = CONTROLS.computeIfAbsent(
-                    (mutation.needs() == JobCalendar.class ? "month " : "world ") + seed, key -> control);
+            FutureTask<String> shared =
+                    CONTROLS.computeIfAbsent((hasOwnWorld(mutation) ? workload : "world") + seed, key -> control);
             shared.run();
             assertThat(shared.get()).as("without %s", mutation).isEmpty();
         }
@@ -121,16 +121,25 @@ class NodeMutationTest {
         return new URLClassLoader(urls, ClassLoader.getPlatformClassLoader());
     }
 
-    private static String failureOf(ClassLoader loader, long seed, String workload) throws Exception {
+    private static String failureOf(ClassLoader loader, long seed, String workload)
+            throws ReflectiveOperationException {
         return (String) loader.loadClass(Runs.class.getName())
                 .getMethod("failureOf", long.class, String.class)
                 .invoke(null, seed, workload);
     }
 
+    /** Returns whether its simulation is no {@link World}. Those take longer, and each seed has all their events. */
+    private static boolean hasOwnWorld(NodeMutation mutation) {
+        return mutation.needs() == JobCalendar.class || mutation.needs() == HarmlessEvents.class;
+    }
+
     /** Seeds are negative for a procedure that needs disposable instances. */
     private static List<String> seedsFor(NodeMutation mutation) {
-        long sign = Procedures.needsDatabase(mutation.needs().getName()) ? -1 : 1;
-        return LongStream.rangeClosed(1, mutation.needs() == JobCalendar.class ? Math.min(SEEDS, 10) : SEEDS)
+        long sign = mutation.needs() == HarmlessEvents.class
+                        || Procedures.needsDatabase(mutation.needs().getName())
+                ? -1
+                : 1;
+        return LongStream.rangeClosed(1, hasOwnWorld(mutation) ? Math.min(SEEDS, 10) : SEEDS)
                 .mapToObj(number -> String.valueOf(sign * number))
                 .toList();
     }

@@ -70,12 +70,13 @@ public final class Runs {
         if (className.equals(JobCalendar.class.getName())) {
             return JobCalendar.failureOf(seed);
         }
+        boolean isHarmless = className.equals(HarmlessEvents.class.getName());
         try (World world = new World(seed)) {
-            if (!world.has(className)) {
+            if (!isHarmless && !world.has(className)) {
                 return "";
             }
         }
-        Result result = run(seed);
+        Result result = isHarmless ? HarmlessEvents.run(seed) : run(seed);
         return result.failure == null ? "" : result.headline();
     }
 
