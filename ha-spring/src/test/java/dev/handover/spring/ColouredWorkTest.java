@@ -49,13 +49,15 @@ import org.springframework.scheduling.annotation.Scheduled;
 @Tag(Tier.SYSTEM)
 @ExtendWith(OutputCaptureExtension.class)
 class ColouredWorkTest {
+    /** What a call of the scheduled method does on this thread. */
+    private static final ThreadLocal<Callable<?>> DURING_BILL = ThreadLocal.withInitial(() -> () -> null);
+
     @TempDir
     Path directory;
 
     @EnableScheduling
     static class Work {
         private final Set<String> led = ConcurrentHashMap.newKeySet();
-        private volatile Callable<?> duringBill = () -> null;
 
         @Scheduled(fixedDelay = 60_000)
         public void refresh() {}
@@ -63,11 +65,7 @@ class ColouredWorkTest {
         @LeaderOnly("billing")
         @Scheduled(fixedDelay = 60_000)
         public void bill() throws Exception {
-            duringBill.call();
-        }
-
-        public void duringBill(Callable<?> work) {
-            duringBill = work;
+            DURING_BILL.get().call();
         }
 
         @LeaderOnly("billing")
@@ -147,11 +145,14 @@ class ColouredWorkTest {
                     assertThat(locks(green)).isTrue();
                     Await.until("green polls", () -> output.getOut().contains("fetching mail"));
 
-                    green.getBean(Work.class).duringBill(() -> switchDuringRun(blue, green));
-                    green.getBean(Work.class).bill();
+                    switchTo(blue);
                     awaitLed(blue, "billing", true);
                     awaitLed(green, "words", false);
                     assertThat(locks(green)).isFalse();
+
+                    DURING_BILL.set(() -> switchDuringRun(green, blue));
+                    blue.getBean(Work.class).bill();
+                    awaitLed(green, "billing", true);
                 });
             });
         }
@@ -202,6 +203,7 @@ class ColouredWorkTest {
 
     /** A run of a scheduled method keeps the election on the old colour, and is not interrupted. */
     private static Object switchDuringRun(ApplicationContext next, ApplicationContext old) throws Exception {
+        DURING_BILL.remove();
         switchTo(next);
         assertThat(next.getBean(BlueGreen.class).status().reason()).contains("a run of billing/Work.bill");
         assertThat(old.getBean(LeaderElection.class).isLeader()).isTrue();
