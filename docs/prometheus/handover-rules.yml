@@ -210,6 +210,14 @@ groups:
         annotations:
           summary: "the shared state {{ $labels.group }} is {{ $value | humanizePercentage }} full, and refuses writes when it is full"
           remedy: "Remove entries, give them a time to live, or give all instances more memory (-Xmx). The operations page names the largest maps. See docs/operations/runbook.md#shared-state-is-nearly-full"
+      - alert: HandoverGuardRefuses
+        expr: count by (cluster, namespace, job, name) (max by (cluster, namespace, job, instance, name) (resilience4j_circuitbreaker_state{state=~"open|half_open"} == 1 or resilience4j_bulkhead_available_concurrent_calls == 0) and on (job, instance, name) handover_guard_given_up_calls)
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "guard {{ $labels.name }} stays open or full on {{ $value }} of its instances"
+          remedy: "Check the service that the guard calls, and give its client a time-out. See docs/operations/runbook.md#a-guard-refuses-calls"
       - alert: HandoverFlapping
         expr: increase(handover_configuration_failures_changes_total[10m]) > 10
         for: 0s

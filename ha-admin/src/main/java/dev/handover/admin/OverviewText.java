@@ -114,7 +114,8 @@ final class OverviewText {
     private static String guard(Row guard) {
         return guard.text("name") + ": open on " + (guard.number("open") + guard.number("probing")) + " of "
                 + guard.number("instances") + " instances; " + guard.number("succeeded") + " good, "
-                + guard.number("failed") + " failed, " + guard.number("refused") + " refused";
+                + guard.number("failed") + " failed, " + guard.number("refused") + " refused"
+                + (guard.number("givenUp") > 0 ? "; " + guard.number("givenUp") + " given up and still running" : "");
     }
 
     private String backup(Row backup) {

@@ -11,7 +11,8 @@ import java.time.Duration;
  * when calls begin to wait for each other. A fifth of the difference is applied at a time. The long-term latency is an
  * average over some hundred windows, and falls faster when it is more than twice the present latency. A window with
  * less than half of the limit in use changes nothing. Calls that were given up count with the time that they took.
- * Calls that failed by themselves do not count, because a fast refusal is not a low latency.
+ * Calls that failed by themselves do not count, because a fast refusal is not a low latency. The limit does not
+ * change while calls that have exceeded the time limit hold half of it.
  *
  * <p>If a window has used the whole limit, and its latency is within half the tolerance of that under little load, the
  * limit doubles instead, as in TCP's slow start.

@@ -1,17 +1,23 @@
 package dev.handover.guard;
 
+import dev.handover.logging.Loggers;
 import io.github.resilience4j.bulkhead.Bulkhead;
 import io.github.resilience4j.retry.Retry;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** An asynchronous call with its attempts, which run one at a time. */
 final class AsyncCall<T extends @Nullable Object> {
+    private static final Logger LOG = Loggers.of(Guard.class);
+    private static final CompletableFuture<Boolean> NO_THREAD = CompletableFuture.completedFuture(true);
+
     private final Layers layers;
     private final boolean idempotent;
     private final boolean control;
@@ -23,6 +29,7 @@ final class AsyncCall<T extends @Nullable Object> {
     private final @Nullable CallerContext caller;
 
     private volatile @Nullable Attempt current;
+    private volatile boolean beaten;
 
     /** Creates a call; {@code retry} is null for a call without retries. */
     AsyncCall(
@@ -59,6 +66,21 @@ final class AsyncCall<T extends @Nullable Object> {
         result.whenComplete((value, failure) -> abandon());
         observer.accept(result);
         start();
+    }
+
+    /** Cancels the call because another one has answered first, which is no failure of this one. */
+    void cancelAsBeaten() {
+        beaten = true;
+        result.cancel(true);
+    }
+
+    /** Ends a guarded call in the way in which its caller has ended a future around it: cancelled, or by a deadline. */
+    static void giveUp(CompletableFuture<?> call, CompletableFuture<?> outer) {
+        if (outer.isCancelled()) {
+            call.cancel(true);
+        } else if (!call.isDone()) {
+            call.completeExceptionally(new TimeoutException("the caller no longer waits"));
+        }
     }
 
     /** Ends the current attempt, because the result was completed or cancelled from outside. */
@@ -162,6 +184,10 @@ final class AsyncCall<T extends @Nullable Object> {
         private volatile @Nullable CompletionStage<T> stage;
         private volatile boolean emitted;
         private volatile long lastElementNanos;
+        /** Completes when the thread has returned that runs the call or subscribes; null if none is known. */
+        private volatile @Nullable CompletableFuture<Boolean> returned;
+        /** The guard's answers when the call entered an executor's queue; -1 if other calls were overdue then. */
+        private long answersBefore;
 
         Attempt(@Nullable Bulkhead permit, long begin, long stamp) {
             lasting = permit == layers.shared.bulkhead() ? permit : null;
@@ -186,6 +212,10 @@ final class AsyncCall<T extends @Nullable Object> {
                 completed(null, e);
                 return;
             }
+            if (begun instanceof ExecutorCall<T> queued) {
+                answersBefore = layers.late.overdue() > 0 ? -1 : layers.answers();
+                returned = queued.returned;
+            }
             stage = begun;
             begun.whenComplete(this::completed);
             if (layers.deadlines != null && !isEnded()) {
@@ -199,6 +229,8 @@ final class AsyncCall<T extends @Nullable Object> {
         }
 
         private void subscribe(ReactiveAttempt reactive, @Nullable CallerContext restored) {
+            CompletableFuture<Boolean> subscribed = new CompletableFuture<>();
+            returned = subscribed;
             try {
                 if (restored == null) {
                     reactive.subscribe(this::element);
@@ -211,6 +243,7 @@ final class AsyncCall<T extends @Nullable Object> {
             } catch (Throwable e) {
                 reactive.completeExceptionally(e);
             }
+            subscribed.complete(true);
         }
 
         private void element() {
@@ -228,7 +261,11 @@ final class AsyncCall<T extends @Nullable Object> {
         }
 
         private void completed(@Nullable T value, @Nullable Throwable failure) {
-            layers.leave(lasting, -1);
+            if (lasting != null && stage instanceof ExecutorCall<T> running) {
+                running.returned.thenRun(() -> layers.leave(lasting, -1));
+            } else {
+                layers.leave(lasting, -1);
+            }
             if (!end()) {
                 return;
             }
@@ -254,28 +291,63 @@ final class AsyncCall<T extends @Nullable Object> {
             }
 
             if (end()) {
-                if (stage instanceof ExecutorCall<T> queued && queued.drop()) {
-                    failed(layers.notBegun(held), true);
+                long nanos = layers.time.nanos() - begin;
+                if (drop()) {
+                    failed(layers.notBegun(held, nanos, waitedForHangingCalls()), true);
                     return;
                 }
-                GuardTimeoutException failure = layers.timedOut(held, layers.time.nanos() - begin, stamp);
+                GuardTimeoutException failure = layers.timedOut(held, nanos, stamp);
                 if (layers.interrupts()
                         || (stage instanceof ReactiveAttempt reactive
                                 && (reactive.isStream() || layers.shared.limiter() != null))) {
                     cancelStage();
                 }
+                release(nanos);
                 retryOrFail(failure);
             }
         }
 
         private void abandon() {
-            if (end()) {
-                if (emitted) {
-                    layers.succeeded(held, layers.time.nanos() - begin, stamp, null);
-                } else {
-                    layers.abandoned(held);
-                }
+            if (!end()) {
+                return;
+            }
+            long nanos = layers.time.nanos() - begin;
+            if (emitted) {
+                layers.succeeded(held, nanos, stamp, null);
                 cancelStage();
+                return;
+            }
+            // Resilience4j's operators do not count a cancelled subscription, so the application's breaker must not.
+            boolean counts = !beaten && !(stage instanceof ReactiveAttempt && layers.shared.breaker() != null);
+            boolean causedByService = !drop() || waitedForHangingCalls();
+            layers.givenUp(nanos, counts && causedByService && layers.isHang(nanos, result.isCancelled()));
+            cancelStage();
+            release(nanos);
+        }
+
+        /** Removes the call from its executor's queue. Returns false if it is in none. */
+        private boolean drop() {
+            return stage instanceof ExecutorCall<T> queued && queued.drop();
+        }
+
+        /** In a burst against a healthy service, no call is overdue at first, and answers arrive during the wait. */
+        private boolean waitedForHangingCalls() {
+            return answersBefore < 0 || layers.answers() == answersBefore;
+        }
+
+        /** Returns the permit of an attempt that was given up after this time, and may still run. */
+        private void release(long nanos) {
+            CompletionStage<T> known = stage;
+            CompletableFuture<Boolean> thread = Objects.requireNonNullElse(returned, NO_THREAD);
+            CompletableFuture<Boolean> end = new CompletableFuture<>();
+            if (known != null) {
+                known.whenComplete((value, failure) -> thread.thenAccept(end::complete));
+            }
+            if (known == null || end.isDone()) {
+                layers.leave(held, -1);
+            } else {
+                long left = layers.limiter == null ? Long.MAX_VALUE : layers.limitNanos() - nanos;
+                layers.late.add(held, lasting != null, layers.permits(), end, left);
             }
         }
 
@@ -291,7 +363,11 @@ final class AsyncCall<T extends @Nullable Object> {
         private void cancelStage() {
             CompletionStage<T> known = stage;
             if (known instanceof CompletableFuture<T> future) { // other stages cannot be cancelled
-                future.cancel(true);
+                try {
+                    future.cancel(true);
+                } catch (UnsupportedOperationException e) { // a minimal stage, such as that of completedStage
+                    LOG.trace("guard '{}': the stage of a call cannot be cancelled", layers.name, e);
+                }
             }
         }
     }

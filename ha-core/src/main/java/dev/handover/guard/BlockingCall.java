@@ -1,6 +1,6 @@
 package dev.handover.guard;
 
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * One attempt on the caller's thread, which is never interrupted. When its time limit is exceeded, it may count as a
@@ -12,11 +12,19 @@ final class BlockingCall extends Deadlines.Timed {
         boolean countsOverdue();
 
         void overdue();
+
+        /** Changes the number of calls that still run after their time limit. */
+        void addOverdue(int calls);
     }
+
+    private static final int IN_TIME = 0;
+    private static final int OVERDUE = 1;
+    private static final int COUNTED = 2;
+    private static final int ENDED = 3;
 
     private final Counter layers;
     private final Runnable whenOverdue;
-    private final AtomicBoolean counted = new AtomicBoolean();
+    private final AtomicInteger state = new AtomicInteger();
 
     BlockingCall(Counter layers, Runnable whenOverdue) {
         this.layers = layers;
@@ -25,22 +33,26 @@ final class BlockingCall extends Deadlines.Timed {
 
     /** Returns whether the outcome still has to be counted. Called once, when the call has ended. */
     boolean end() {
-        return counted.compareAndSet(false, true);
+        int before = state.getAndSet(ENDED);
+        if (before != IN_TIME) {
+            layers.addOverdue(-1);
+        }
+        return before != COUNTED;
     }
 
     @Override
     boolean isEnded() {
-        return counted.get();
+        return state.get() != IN_TIME;
     }
 
     @Override
     void expire() {
-        if (!layers.countsOverdue()) {
-            if (!isEnded()) {
-                whenOverdue.run();
+        boolean counts = layers.countsOverdue();
+        if (state.compareAndSet(IN_TIME, counts ? COUNTED : OVERDUE)) {
+            layers.addOverdue(1);
+            if (counts) {
+                layers.overdue();
             }
-        } else if (counted.compareAndSet(false, true)) {
-            layers.overdue();
             whenOverdue.run();
         }
     }

@@ -4,13 +4,15 @@ import dev.handover.logging.Loggers;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.ratelimiter.RequestNotPermitted;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * Logs that a circuit breaker is open, at most once in ten seconds, and then that it has closed. Calls check the state,
- * because a listener would make the breaker create an event for each call. Any thread.
+ * because a listener would make the breaker create an event for each call. Also logs that hanging calls fill the
+ * bulkhead, at most once a minute. Any thread.
  */
 final class BreakerLog {
     private static final Logger LOG = Loggers.of(Guard.class);
@@ -22,6 +24,7 @@ final class BreakerLog {
     private final String name;
     private final Time time;
     private final LongSupplier calls;
+    private final AtomicLong nextFullNanos;
     private volatile @Nullable Refusal lastRefusal;
     private volatile boolean loggedOpen;
     private volatile long nextNanos;
@@ -31,6 +34,15 @@ final class BreakerLog {
         this.name = name;
         this.time = time;
         nextNanos = time.nanos();
+        nextFullNanos = new AtomicLong(nextNanos);
+    }
+
+    void fullOfHangingCalls(GuardFullException refusal) {
+        long due = nextFullNanos.get();
+        long now = time.nanos();
+        if (now - due >= 0 && nextFullNanos.compareAndSet(due, now + TimeUnit.MINUTES.toNanos(1))) {
+            LOG.warn("{}", refusal.getMessage());
+        }
     }
 
     /** Notes that the application's breaker takes a refusal by its rate limiter or bulkhead for a failure. */

@@ -223,6 +223,14 @@ final class Endpoint<T> {
             detector.abandoned(number, 0, probe);
         }
 
+        /** Ends a call that its caller has cancelled, or has ended by a deadline. */
+        void givenUp(boolean cancelled) {
+            if (guard.layers().isHang(time.nanos() - begin, cancelled) && outcome.compareAndSet(false, true)) {
+                detector.failed(number, probe, "its caller gave up waiting for the answer");
+            }
+            abandoned(false);
+        }
+
         /**
          * Ends a call whose result is no longer needed. {@code beaten} says that another endpoint has answered first.
          */

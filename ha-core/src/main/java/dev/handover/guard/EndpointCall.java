@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** An asynchronous call to a group: one attempt at a time, or two if the call is hedged. */
 final class EndpointCall<T, R extends @Nullable Object> {
-    private record Running<T, R extends @Nullable Object>(Endpoint<T>.Use use, CompletableFuture<R> stage) {}
+    private record Running<T, R extends @Nullable Object>(
+            Endpoint<T>.Use use, AsyncCall<R> call, CompletableFuture<R> stage) {}
 
     private final EndpointGroup.Shared<T> shared;
     private final boolean idempotent;
@@ -21,6 +22,9 @@ final class EndpointCall<T, R extends @Nullable Object> {
     private final CallerContext caller;
     /** The caller's thread while it starts the call, which needs no copy of its context. */
     private volatile @Nullable Thread starter = Thread.currentThread();
+
+    /** Whether an endpoint has answered. The caller can complete the result, too. */
+    private volatile boolean answered;
 
     private @Nullable Throwable last;
     private @Nullable GuardRefusedException refusal;
@@ -43,7 +47,7 @@ final class EndpointCall<T, R extends @Nullable Object> {
         next();
         starter = null;
         if (!result.isDone()) {
-            result.whenComplete((value, failure) -> cancelOthers(failure == null));
+            result.whenComplete((value, failure) -> cancelOthers());
             if (idempotent && shared.hedging != null) {
                 shared.hedges.called();
                 shared.hedging.enter(new Hedge());
@@ -95,12 +99,13 @@ final class EndpointCall<T, R extends @Nullable Object> {
     }
 
     private boolean asks(Endpoint<T>.Use use) {
-        CompletableFuture<R> stage = use.guard().stage(() -> {
+        AsyncCall<R> guarded = use.guard().asyncCall(() -> {
             use.begun = true;
             return starter == Thread.currentThread()
                     ? call.apply(use.target())
                     : caller.get(() -> call.apply(use.target()));
         });
+        CompletableFuture<R> stage = guarded.start();
         GuardRefusedException refused = use.begun ? null : refusalOf(stage);
         if (refused != null) {
             use.refused();
@@ -110,11 +115,11 @@ final class EndpointCall<T, R extends @Nullable Object> {
             started(null);
             return false;
         }
-        Running<T, R> attempt = new Running<>(use, stage);
+        Running<T, R> attempt = new Running<>(use, guarded, stage);
         started(attempt);
         stage.whenComplete((value, failure) -> ended(attempt, value, failure));
         if (result.isDone()) {
-            stage.cancel(true); // another attempt has answered meanwhile
+            guarded.cancelAsBeaten(); // another attempt has answered meanwhile
         }
         return true;
     }
@@ -148,6 +153,7 @@ final class EndpointCall<T, R extends @Nullable Object> {
             }
             @SuppressWarnings("NullAway") // null only if R is nullable
             R given = value;
+            answered = true;
             result.complete(given);
             return;
         }
@@ -188,15 +194,20 @@ final class EndpointCall<T, R extends @Nullable Object> {
         result.completeExceptionally(failure);
     }
 
-    private void cancelOthers(boolean beaten) {
+    private void cancelOthers() {
         List<Running<T, R>> others;
         synchronized (this) {
             others = List.copyOf(running);
             running.clear();
         }
         for (Running<T, R> other : others) {
-            other.use.abandoned(beaten);
-            other.stage.cancel(true);
+            if (answered) {
+                other.use.abandoned(true);
+                other.call.cancelAsBeaten();
+            } else {
+                other.use.givenUp(result.isCancelled());
+                AsyncCall.giveUp(other.stage, result);
+            }
         }
     }
 }

@@ -227,7 +227,7 @@ public final class EndpointGroup<T> implements AutoCloseable {
                 giveBack(last);
                 refusal = sooner(refusal, e);
             } catch (InterruptedException e) {
-                use.abandoned(false);
+                use.givenUp(true);
                 throw e;
             } catch (Exception e) {
                 use.failed(e);

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A call on a thread of an executor. If it is given up before it has begun, it is never carried out. */
 final class ExecutorCall<T extends @Nullable Object> extends CompletableFuture<T> {
+    /** Completes when the call occupies no thread and never will. A cancellation does not mean that. */
+    final CompletableFuture<Boolean> returned = new CompletableFuture<>();
+
     private final Callable<? extends T> call;
     private final boolean interrupting;
     private final Time time;
@@ -45,8 +48,11 @@ final class ExecutorCall<T extends @Nullable Object> extends CompletableFuture<T
 
     private void run() {
         try {
-            complete(call.call());
+            T value = call.call();
+            returned.complete(true);
+            complete(value);
         } catch (Throwable e) {
+            returned.complete(true);
             completeExceptionally(e);
             if (e instanceof Error error) {
                 throw error; // the executor's thread must see it, too
@@ -63,6 +69,7 @@ final class ExecutorCall<T extends @Nullable Object> extends CompletableFuture<T
         if (!taken.compareAndSet(false, true)) {
             return false;
         }
+        returned.complete(true);
         Future<?> queued = task;
         if (queued != null) {
             queued.cancel(false); // so that the queue can remove it

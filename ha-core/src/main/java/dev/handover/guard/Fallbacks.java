@@ -31,7 +31,7 @@ final class Fallbacks {
                         result.completeExceptionally(failure);
                     }
                 });
-        result.whenComplete((value, failure) -> call.cancel(true));
+        result.whenComplete((value, failure) -> AsyncCall.giveUp(call, result));
         return result;
     }
 }

@@ -30,9 +30,14 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  * <li><b>retry</b>: each attempt passes the other layers again, and nothing is held between attempts.
  * <li><b>circuit breaker</b>: sees every attempt, and refuses it before a permit is taken.
- * <li><b>bulkhead</b>: holds a permit for one attempt. A refused permit does not count as a failure.
+ * <li><b>bulkhead</b>: holds a permit for one attempt. A refusal counts as a failure only while calls that have
+ *     exceeded the time limit hold at least half of the permits.
  * <li><b>time limit</b>: releases the permit of a call when it gives up the call, which counts as a failure.
  * </ul>
+ *
+ * <p>A call also counts as a failure if its caller gives up a wait that is longer than usual. As many calls as the
+ * bulkhead has permits may still run after they were given up. Further ones keep their permits until one of them ends,
+ * so a guard blocks at most twice its bulkhead, plus its reserve.
  *
  * <p>A refused call throws a {@link GuardRefusedException}: it was not made. A call that was given up throws a {@link
  * GuardTimeoutException}. Exceptions of the call itself reach the caller unchanged.
@@ -181,7 +186,9 @@ public final class Guard {
             if (!attempt.end()) {
                 layers.leave(held, -1);
             } else if (layers.shared.breaker() == null) {
-                layers.abandoned(held);
+                long nanos = layers.time.nanos() - begin;
+                layers.leave(held, -1);
+                layers.givenUp(nanos, layers.isHang(nanos, true));
             } else {
                 layers.failed(held, layers.time.nanos() - begin, stamp, e);
             }
@@ -235,7 +242,8 @@ public final class Guard {
 
     /**
      * Makes an asynchronous call. Never blocks. When the time limit is exceeded or the result is cancelled, the permit
-     * is released at once, and the stage of the call is cancelled if possible.
+     * is released, and the stage of the call is cancelled if possible. The guard cannot see a thread that still works
+     * for a cancelled stage, so use {@link #submit} for blocking code.
      *
      * @return completes as the call's stage does, on the thread that completes it; or fails with a {@link
      *     GuardRefusedException} or {@link GuardTimeoutException}
@@ -278,7 +286,7 @@ public final class Guard {
 
     /**
      * Makes the call on a thread of the executor. When the time limit is exceeded or the result is cancelled, the
-     * permit is released at once and the thread is interrupted, unless the guard is {@linkplain
+     * permit is released and the thread is interrupted, unless the guard is {@linkplain
      * GuardBuilder#withoutInterrupts without interrupts}. A call that is still waiting for a thread then is never
      * carried out, and its {@link GuardTimeoutException} is {@link dev.handover.HandoverException.Retry#SAFE} to retry.
      *

@@ -186,7 +186,7 @@ public final class GuardBuilder {
 
     /**
      * Lets a call that was given up continue without a permit: its future is not cancelled, and its thread in an
-     * executor is not interrupted. By default, both are done.
+     * executor is not interrupted. By default, both are done. The number of such calls is {@linkplain Guard bounded}.
      */
     public GuardBuilder withoutInterrupts() {
         setsTimeLimit = true;

@@ -12,12 +12,16 @@ public final class GuardFullException extends GuardRefusedException {
 
     private boolean beyondRate;
 
-    GuardFullException(String guard, int limit, Duration retryAfter) {
+    GuardFullException(String guard, int limit, int hanging, Duration retryAfter) {
         super(
                 guard,
                 retryAfter,
-                "guard '" + guard + "' is full: " + limit + " calls are in progress; try again in "
-                        + retryAfter.toMillis() + " ms, or send less");
+                "guard '" + guard + "' is full: "
+                        + (hanging > 0
+                                ? hanging + " calls still run after their time limit; check the called service, and"
+                                        + " give its client a time-out"
+                                : limit + " calls are in progress; try again in " + retryAfter.toMillis()
+                                        + " ms, or send less"));
     }
 
     /** The rate limit has refused the call. */

@@ -10,6 +10,7 @@ import io.github.resilience4j.micrometer.tagged.TaggedRetryMetricsPublisher;
 import io.github.resilience4j.micrometer.tagged.TaggedTimeLimiterMetricsPublisher;
 import io.github.resilience4j.retry.Retry;
 import io.github.resilience4j.timelimiter.TimeLimiter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.HashSet;
@@ -20,7 +21,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Provides Resilience4j's own meters for all guards in a registry, including those that are registered later. Needs
+ * Provides the meters of all guards in a registry, including those that are registered later. Needs
  * {@code micrometer-core} and {@code resilience4j-micrometer}, both optional dependencies of ha-core. Closing it
  * removes the meters from every registry that they were bound to.
  *
@@ -34,9 +35,12 @@ import java.util.function.Supplier;
  *       limit and its free permits
  *   <li>{@code resilience4j.timelimiter.calls}: time-outs
  *   <li>{@code resilience4j.retry.calls}: calls with and without retries
+ *   <li>{@code handover.guard.given.up}: calls that were given up and still run
  * </ul>
  */
 public final class GuardMetrics implements MeterBinder, AutoCloseable {
+    private static final String GIVEN_UP = "handover.guard.given.up";
+
     private final GuardRegistry guards;
     private final List<Layer<?>> bound = new CopyOnWriteArrayList<>();
 
@@ -49,24 +53,54 @@ public final class GuardMetrics implements MeterBinder, AutoCloseable {
     public void bindTo(MeterRegistry registry) {
         new Layer<>(
                         registry,
-                        "circuitbreaker.state",
+                        "resilience4j.circuitbreaker.state",
                         CircuitBreaker::getName,
                         new TaggedCircuitBreakerMetricsPublisher(registry))
                 .bind(guards.circuitBreakers(), guards.circuitBreakers()::getAllCircuitBreakers);
         new Layer<>(
                         registry,
-                        "bulkhead.available.concurrent.calls",
+                        "resilience4j.bulkhead.available.concurrent.calls",
                         Bulkhead::getName,
                         new TaggedBulkheadMetricsPublisher(registry))
                 .bind(guards.bulkheads(), guards.bulkheads()::getAllBulkheads);
         new Layer<>(
                         registry,
-                        "timelimiter.calls",
+                        "resilience4j.timelimiter.calls",
                         TimeLimiter::getName,
                         new TaggedTimeLimiterMetricsPublisher(registry))
                 .bind(guards.timeLimiters(), guards.timeLimiters()::getAllTimeLimiters);
-        new Layer<>(registry, "retry.calls", Retry::getName, new TaggedRetryMetricsPublisher(registry))
+        new Layer<>(registry, "resilience4j.retry.calls", Retry::getName, new TaggedRetryMetricsPublisher(registry))
                 .bind(guards.retries(), guards.retries()::getAllRetries);
+        // A guard may lack either layer. The first one registers the gauge.
+        givenUp(registry, CircuitBreaker::getName)
+                .bind(guards.circuitBreakers(), guards.circuitBreakers()::getAllCircuitBreakers);
+        givenUp(registry, Bulkhead::getName).bind(guards.bulkheads(), guards.bulkheads()::getAllBulkheads);
+    }
+
+    private <E> Layer<E> givenUp(MeterRegistry registry, Function<E, String> nameOf) {
+        return new Layer<>(registry, GIVEN_UP, nameOf, new MetricsPublisher<E>() {
+            @Override
+            public void publishMetrics(E layer) {
+                String name = nameOf.apply(layer);
+                if (!(layer instanceof Bulkhead && name.endsWith(GuardRegistry.CONTROL))) {
+                    Gauge.builder(GIVEN_UP, () -> guards.find(name)
+                                    .map(guard -> guard.status().givenUp())
+                                    .orElse(0))
+                            .tag("name", name)
+                            .baseUnit("calls")
+                            .description("calls that were given up and still run")
+                            .register(registry);
+                }
+            }
+
+            @Override
+            public void removeMetrics(E layer) {
+                registry.find(GIVEN_UP)
+                        .tag("name", nameOf.apply(layer))
+                        .meters()
+                        .forEach(registry::remove);
+            }
+        });
     }
 
     /** Removes the meters. The meters of guards that are registered later remain. Closing twice has no effect. */
@@ -86,7 +120,7 @@ public final class GuardMetrics implements MeterBinder, AutoCloseable {
 
         Layer(MeterRegistry meters, String meter, Function<E, String> name, MetricsPublisher<E> publisher) {
             this.meters = meters;
-            this.meter = "resilience4j." + meter;
+            this.meter = meter;
             this.name = name;
             this.publisher = publisher;
         }

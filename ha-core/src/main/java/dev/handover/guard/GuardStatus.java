@@ -3,7 +3,7 @@ package dev.handover.guard;
 import java.time.Duration;
 
 /**
- * The state of a guard at one moment, without any type of Resilience4j.
+ * The state of a guard at one moment, without any type of Resilience4j. Later releases may add components.
  *
  * @param breaker state of the circuit breaker: {@code closed}, {@code open}, {@code half open}, {@code forced open},
  *     {@code metrics only}, {@code disabled}; {@code none} without a breaker
@@ -17,6 +17,7 @@ import java.time.Duration;
  * @param succeeded number of calls that were answered in time, each retry counted for itself. An exception that the
  *     circuit breaker ignores is an answer
  * @param failed number of calls that threw another exception, or took too long
+ * @param givenUp number of calls that the guard or their caller has given up, and that still run
  */
 public record GuardStatus(
         String name,
@@ -29,7 +30,36 @@ public record GuardStatus(
         double retriesLeft,
         long retriesRefused,
         long succeeded,
-        long failed) {
+        long failed,
+        int givenUp) {
+    /** Creates a status without calls that were given up. */
+    public GuardStatus(
+            String name,
+            String breaker,
+            Duration openFor,
+            int inUse,
+            int limit,
+            long refusedOpen,
+            long refusedFull,
+            double retriesLeft,
+            long retriesRefused,
+            long succeeded,
+            long failed) {
+        this(
+                name,
+                breaker,
+                openFor,
+                inUse,
+                limit,
+                refusedOpen,
+                refusedFull,
+                retriesLeft,
+                retriesRefused,
+                succeeded,
+                failed,
+                0);
+    }
+
     /** Creates a status without numbers of succeeded and failed calls. */
     public GuardStatus(
             String name,

@@ -42,6 +42,12 @@ public final class GuardTimeoutException extends HandoverException {
                         + " ms; it counts as a failure");
     }
 
+    /** Returns the failure that the breaker records if a caller, a queue or the bulkhead notices a hang first. */
+    static GuardTimeoutException hanging(String guard, Duration limit) {
+        return new GuardTimeoutException(
+                guard, limit, Retry.MAY_APPLY_TWICE, "calls through guard '" + guard + "' get no answer in time");
+    }
+
     private GuardTimeoutException(String guard, Duration limit, Retry retry, String message) {
         super(retry, message);
         this.guard = guard;

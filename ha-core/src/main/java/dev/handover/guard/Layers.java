@@ -32,13 +32,14 @@ import org.slf4j.Logger;
 
 /**
  * The layers of one guard. Each attempt passes them by {@link #admit} and {@link #enter}, and then by exactly one of
- * {@link #succeeded}, {@link #failed}, {@link #timedOut} and {@link #abandoned}, or of {@link #overdue} and
- * {@link #leave}.
+ * {@link #succeeded}, {@link #failed} and {@link #abandoned}. If it is overdue or given up, it is counted by {@link
+ * #overdue}, {@link #timedOut} or {@link #givenUp}, and returns its permit separately.
  */
 final class Layers implements BlockingCall.Counter {
     private static final Logger LOG = Loggers.of(Guard.class);
     private static final long SOONEST_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long LATEST_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long EARLY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** The default of {@link GuardBuilder#notCarriedOut}. */
     static final Predicate<Exception> NO_FAILURE = failure -> false;
@@ -54,6 +55,7 @@ final class Layers implements BlockingCall.Counter {
     final @Nullable Deadlines deadlines;
     final @Nullable Retry retry;
     final ApplicationLayers shared;
+    final LateCalls late;
     final Budget retries = new Budget(GuardBuilder.RETRY_PERCENT);
     final LongAdder unaffordable = new LongAdder();
     private final @Nullable BooleanSupplier rateLimit;
@@ -119,6 +121,7 @@ final class Layers implements BlockingCall.Counter {
         this.shared = shared;
         this.notCarriedOut = notCarriedOut;
         probes = new HungProbes(time);
+        late = new LateCalls(time, permit -> leave(permit, -1));
         breakerLog = new BreakerLog(name, time, () -> succeeded.sum() + failed.sum());
         adaptive = bulkhead instanceof AdaptiveBulkhead found ? found : null;
         deadlines = limiter == null ? null : new Deadlines(time, limitNanos());
@@ -139,7 +142,7 @@ final class Layers implements BlockingCall.Counter {
         RateLimiter rate = shared.rateLimiter();
         long wait = rate == null ? 0 : rate.reservePermission();
         if (wait < 0) {
-            throw refused(new GuardFullException(name), pastBreaker, stamp);
+            throw refused(new GuardFullException(name), false, pastBreaker, stamp);
         }
         return wait;
     }
@@ -153,14 +156,20 @@ final class Layers implements BlockingCall.Counter {
         if (control && reserve != null && reserve.tryAcquirePermission()) {
             return withinRate(reserve, pastBreaker);
         }
-        throw refused(
-                new GuardFullException(name, bulkhead.getMetrics().getMaxAllowedConcurrentCalls(), turnover()),
-                pastBreaker,
-                stamp);
+        int permits = permits();
+        int hanging = late.fill(permits) ? late.overdue() : 0;
+        GuardFullException refusal = new GuardFullException(name, permits, hanging, turnover());
+        if (hanging > 0) {
+            breakerLog.fullOfHangingCalls(refusal);
+        }
+        throw refused(refusal, hanging > 0, pastBreaker, stamp);
     }
 
-    /** A refusal says nothing about the service. Between the application's layers, its own settings decide that. */
-    private GuardFullException refused(GuardFullException refusal, boolean pastBreaker, long stamp) {
+    /**
+     * Counts a refusal as a failure if calls that hang have caused it. Between the application's layers, its own
+     * settings decide that.
+     */
+    private GuardFullException refused(GuardFullException refusal, boolean hangs, boolean pastBreaker, long stamp) {
         full.increment();
         if (breaker != null && !pastBreaker) {
             if (shared.breaker() != null && shared.refused(refusal)) {
@@ -169,6 +178,8 @@ final class Layers implements BlockingCall.Counter {
                     breakerLog.countsAsFailure(seen);
                 }
                 notifyLayer(breaker, known -> known.onError(elapsed(0, stamp), TimeUnit.NANOSECONDS, seen));
+            } else if (hangs) {
+                recordHang(0);
             } else {
                 breaker.releasePermission();
             }
@@ -184,8 +195,8 @@ final class Layers implements BlockingCall.Counter {
 
     /** Returns Resilience4j's exception for a refusal or time-out of this guard, and other failures unchanged. */
     Throwable conventional(Throwable failure) {
-        if (failure instanceof GuardTimeoutException late && late.guard().equals(name)) {
-            return new TimeoutException(late.getMessage());
+        if (failure instanceof GuardTimeoutException timeout && timeout.guard().equals(name)) {
+            return new TimeoutException(timeout.getMessage());
         }
         if (failure instanceof GuardOpenException open && open.guard().equals(name) && breaker != null) {
             return CallNotPermittedException.createCallNotPermittedException(breaker);
@@ -224,7 +235,7 @@ final class Layers implements BlockingCall.Counter {
         leave(held, nanos);
         succeeded.increment();
         long mean = meanNanos;
-        meanNanos = mean + (nanos - mean) / 16; // an estimate, so lost updates do no harm
+        meanNanos = mean == 0 ? nanos : mean + (nanos - mean) / 16; // an estimate, so lost updates do no harm
         notifyLayer(breaker, known -> known.onResult(elapsed(nanos, stamp), TimeUnit.NANOSECONDS, result));
         notifyLayer(limiter, TimeLimiter::onSuccess);
         if (shared.rateLimiter() != null) {
@@ -255,7 +266,7 @@ final class Layers implements BlockingCall.Counter {
     }
 
     GuardTimeoutException timedOut(@Nullable Bulkhead held, long nanos, long stamp) {
-        leave(held, nanos);
+        sample(held, nanos);
         failed.increment();
         GuardTimeoutException failure = new GuardTimeoutException(name, limit());
         notifyLayer(
@@ -272,8 +283,13 @@ final class Layers implements BlockingCall.Counter {
      */
     @Override
     public boolean countsOverdue() {
-        GuardTimeoutException late = GuardTimeoutException.stillRunning(name, limit());
-        return shared.breaker() == null && !(isAnswer(late) && isAnswer(conventional(late)));
+        GuardTimeoutException failure = GuardTimeoutException.stillRunning(name, limit());
+        return shared.breaker() == null && !(isAnswer(failure) && isAnswer(conventional(failure)));
+    }
+
+    @Override
+    public void addOverdue(int calls) {
+        late.overdueWithPermit.addAndGet(calls);
     }
 
     /**
@@ -301,9 +317,47 @@ final class Layers implements BlockingCall.Counter {
                 : new TimeoutException(failure.getMessage());
     }
 
-    /** Ends a call that found no free thread in time, which says nothing about the called service. */
-    GuardTimeoutException notBegun(@Nullable Bulkhead held) {
-        abandoned(held);
+    /**
+     * Returns whether a call hangs that its caller gives up after this time. A deadline counts unless it is shorter
+     * than a usual answer. A cancellation may also mean that the caller has lost interest, so it must come clearly
+     * later.
+     */
+    boolean isHang(long nanos, boolean cancelled) {
+        if (!cancelled) {
+            return nanos > meanNanos;
+        }
+        long quarter = limitNanos() / 4;
+        long usual = answers() == 0 ? quarter : meanNanos;
+        return limiter != null && nanos >= Math.max(2 * usual, Math.min(quarter, EARLY_NANOS));
+    }
+
+    long answers() {
+        return succeeded.sum();
+    }
+
+    /** Counts an attempt that has ended without an outcome of its own: as a failure if it hung, and else not at all. */
+    void givenUp(long nanos, boolean hung) {
+        if (hung) {
+            failed.increment();
+            recordHang(nanos);
+        } else {
+            abandoned(null);
+        }
+    }
+
+    /** Records a time-out. If the breaker's settings take that for a success, it is at least a slow one. */
+    private void recordHang(long nanos) {
+        notifyLayer(breaker, known -> {
+            Throwable failure = recordable(known, GuardTimeoutException.hanging(name, limit()));
+            Duration slow = known.getCircuitBreakerConfig().getSlowCallDurationThreshold();
+            known.onError(isAnswer(failure) ? slow.toNanos() + 1 : nanos, TimeUnit.NANOSECONDS, failure);
+        });
+    }
+
+    /** Ends a call that found no free thread in time. */
+    GuardTimeoutException notBegun(@Nullable Bulkhead held, long nanos, boolean hung) {
+        leave(held, -1);
+        givenUp(nanos, hung);
         GuardTimeoutException failure = GuardTimeoutException.notBegun(name, limit());
         notifyLayer(limiter, known -> known.onError(new TimeoutException(failure.getMessage())));
         return failure;
@@ -349,10 +403,20 @@ final class Layers implements BlockingCall.Counter {
     void leave(@Nullable Bulkhead held, long sampleNanos) {
         if (held != null) {
             notifyLayer(held, Bulkhead::onComplete);
-            if (adaptive != null && held == adaptive && sampleNanos >= 0) {
-                adaptive.sample(sampleNanos);
-            }
+            sample(held, sampleNanos);
         }
+    }
+
+    /** Calls that hang are no demand, so the quick answers beside them must not raise an adaptive limit. */
+    private void sample(@Nullable Bulkhead held, long nanos) {
+        if (adaptive != null && held == adaptive && nanos >= 0 && (late.overdue() == 0 || !late.fill(permits()))) {
+            adaptive.sample(nanos);
+        }
+    }
+
+    /** Returns the present limit of the bulkhead; 0 if there is none. */
+    int permits() {
+        return bulkhead == null ? 0 : bulkhead.getMetrics().getMaxAllowedConcurrentCalls();
     }
 
     /**
@@ -460,7 +524,7 @@ final class Layers implements BlockingCall.Counter {
     }
 
     GuardStatus status() {
-        int permits = bulkhead == null ? 0 : bulkhead.getMetrics().getMaxAllowedConcurrentCalls();
+        int permits = permits();
         int inUse = bulkhead == null
                 ? 0
                 : adaptive != null
@@ -480,7 +544,8 @@ final class Layers implements BlockingCall.Counter {
                 retries.left(),
                 unaffordable.sum(),
                 succeeded.sum(),
-                failed.sum());
+                failed.sum(),
+                late.givenUp());
     }
 
     /** Returns the time limit; {@link Long#MAX_VALUE} if there is none. */

@@ -265,8 +265,8 @@ class AsyncGuardTest {
                 assertThat(calls).hasValue(0);
                 assertThat(available(guard)).isEqualTo(2);
                 assertThat(guard.circuitBreaker().orElseThrow().getMetrics().getNumberOfFailedCalls())
-                        .as("the other side was not asked")
-                        .isZero();
+                        .as("the one that waited in vain, but not the one that was cancelled at once")
+                        .isOne();
             } finally {
                 executor.shutdownNow();
             }

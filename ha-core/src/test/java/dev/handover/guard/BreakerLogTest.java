@@ -86,6 +86,23 @@ class BreakerLogTest {
                 .doesNotContain("check the called service");
     }
 
+    @Test
+    void shouldWarnOnceAMinuteOfABulkheadThatIsFullOfHangingCalls() {
+        Guard narrow = Guard.named("logged")
+                .time(time)
+                .withoutCircuitBreaker()
+                .bulkhead(1)
+                .build();
+        narrow.run(() -> {
+            for (int second = 0; second < 70; second++) {
+                narrow.stage(CompletableFuture::new);
+                assertThat(lines()).hasSize(second < 2 ? 0 : second < 62 ? 1 : 2);
+                time.advance(Duration.ofSeconds(1));
+            }
+        });
+        assertThat(lines().get(0)).contains("[WARN]", "still run after their time limit", "give its client a time-out");
+    }
+
     private void calls(boolean fail, int secondsAfterwards) {
         for (int i = 0; i < 10; i++) {
             guard.stage(() ->

@@ -19,7 +19,7 @@ class GuardMetersReferenceTest {
             """
             ## Guards
 
-            `GuardMetrics` registers Resilience4j's meters for each [guard](../guides/guards.md). The tag `name` is \
+            `GuardMetrics` registers these for each [guard](../guides/guards.md). The tag `name` is \
             the guard's name, or `NAME.control` for its reserve.
 
             %s

@@ -2,9 +2,12 @@ package dev.handover.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +43,24 @@ class GuardMetricsTest {
         assertThat(meters.getMeters())
                 .extracting(Meter::getId)
                 .noneMatch(id -> "late".equals(id.getTag("name")) || "late.control".equals(id.getTag("name")));
+    }
+
+    @Test
+    void shouldShowCallsThatWereGivenUpAndStillRun() {
+        GuardRegistry registry = GuardRegistry.create();
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        new GuardMetrics(registry).bindTo(meters);
+        CompletableFuture<String> answer = new CompletableFuture<>();
+        for (GuardBuilder builder : List.of(
+                Guard.named("whole"),
+                Guard.named("breaker").withoutBulkhead(),
+                Guard.named("bulkhead").withoutCircuitBreaker())) {
+            builder.in(registry).build().stage(answer::minimalCompletionStage).cancel(true);
+        }
+        Collection<Gauge> gauges = meters.get("handover.guard.given.up").gauges();
+        assertThat(gauges).extracting(Gauge::value).containsExactly(1.0, 1.0, 1.0);
+        answer.complete("tea");
+        assertThat(gauges).extracting(Gauge::value).containsOnly(0.0);
     }
 
     @Test

@@ -200,7 +200,7 @@ class GuardTest {
                 new OutcomeUnknownException("lost"),
                 new NotLeaderException("not here"),
                 new OverloadedException("busy"),
-                new GuardFullException("inventory", 1, Duration.ofSeconds(1)),
+                new GuardFullException("inventory", 1, 0, Duration.ofSeconds(1)),
                 GuardTimeoutException.notBegun("inventory", Duration.ofSeconds(1)))) {
             assertThat(attempts(guard, ofTheSecondStep))
                     .as(ofTheSecondStep.toString())
@@ -235,7 +235,7 @@ class GuardTest {
         assertThat(attempts(guard.idempotent(), new OutcomeUnknownException("lost")))
                 .isEqualTo(3);
         assertThat(attempts(guard.idempotent(), new FencedException("stop"))).isEqualTo(1);
-        assertThat(attempts(guard.idempotent(), new GuardFullException("inner", 1, Duration.ofSeconds(1))))
+        assertThat(attempts(guard.idempotent(), new GuardFullException("inner", 1, 0, Duration.ofSeconds(1))))
                 .isEqualTo(1);
     }
 

@@ -148,6 +148,8 @@ class OverdueCallTest {
                         .join())
                 .isInstanceOfSatisfying(GuardTimeoutException.class, failure -> assertThat(failure.retry())
                         .isEqualTo(HandoverException.Retry.SAFE));
-        assertThat(guard.status().failed()).as("the service was not asked").isZero();
+        assertThat(guard.status().failed())
+                .as("the service answered while it waited")
+                .isZero();
     }
 }

@@ -46,6 +46,9 @@ public final class OpsGuards {
             figures.put("permits in use", (double) guard.inUse());
             figures.put("permits", (double) guard.limit());
         }
+        if (guard.givenUp() > 0) {
+            figures.put("given up, still running", (double) guard.givenUp());
+        }
         if (!Double.isNaN(guard.good())) {
             figures.put("good calls %", 100 * guard.good());
         }

@@ -326,6 +326,19 @@ final class PrometheusFiles {
                                 + "The operations page names the largest maps. See "
                                 + "docs/operations/runbook.md#shared-state-is-nearly-full"),
                 new Alert(
+                        "HandoverGuardRefuses",
+                        "The circuit breaker of a guard does not close, or its bulkhead has no free permit.",
+                        // only guards have the last series, so other users of Resilience4j cause no alert
+                        "count by (cluster, namespace, job, name) (max by (cluster, namespace, job, instance, name)"
+                                + " (resilience4j_circuitbreaker_state{state=~\"open|half_open\"} == 1"
+                                + " or resilience4j_bulkhead_available_concurrent_calls == 0)"
+                                + " and on (job, instance, name) handover_guard_given_up_calls)",
+                        "2m",
+                        "warning",
+                        "guard {{ $labels.name }} stays open or full on {{ $value }} of its instances",
+                        "Check the service that the guard calls, and give its client a time-out. See "
+                                + "docs/operations/runbook.md#a-guard-refuses-calls"),
+                new Alert(
                         "HandoverFlapping",
                         "The leader or an in-sync replica has failed more than ten times in ten minutes. "
                                 + "Orderly stops do not count.",

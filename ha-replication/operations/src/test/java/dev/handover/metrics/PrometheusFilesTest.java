@@ -433,6 +433,40 @@ class PrometheusFilesTest {
                 + fires("25h", "HandoverJobPaused", labels, "Billing.bill has been paused for a day"));
     }
 
+    /** A breaker that probes in between, a full bulkhead, a short outage, and a breaker that belongs to no guard. */
+    @Test
+    @Tag(Tier.SYSTEM)
+    void shouldFireForAGuardThatStaysOpenOrFull() throws Exception {
+        String state = "resilience4j_circuitbreaker_state{instance=\"a\", name=\"%s\", state=\"%s\"}";
+        String guard = "handover_guard_given_up_calls{instance=\"a\", name=\"%s\"}";
+        String alert = "HandoverGuardRefuses";
+        testRules("rule_files: [" + PrometheusFiles.RULES.toAbsolutePath().normalize() + "]\n"
+                + "evaluation_interval: 1m\ntests:\n  - interval: 1m\n    input_series:\n"
+                + series(state.formatted("stock", "open"), "0 1 0 1 0x10")
+                + series(state.formatted("stock", "half_open"), "0 0 1 0 0x10")
+                + series(state.formatted("brief", "open"), "0 1 1 0x10")
+                + series(state.formatted("foreign", "open"), "1x14")
+                + series(
+                        "resilience4j_bulkhead_available_concurrent_calls{instance=\"a\", name=\"rates\"}",
+                        "5x4 0x3 5x5")
+                + series(guard.formatted("stock"), "0x14")
+                + series(guard.formatted("brief"), "0x14")
+                + series(guard.formatted("rates"), "0x14")
+                + "    alert_rule_test:\n" + none("2m", alert)
+                + fires(
+                        "3m",
+                        alert,
+                        "{severity: warning, name: stock}",
+                        "guard stock stays open or full on 1 of its instances")
+                + none("5m", alert)
+                + fires(
+                        "8m",
+                        alert,
+                        "{severity: warning, name: rates}",
+                        "guard rates stays open or full on 1 of its instances")
+                + none("10m", alert));
+    }
+
     private static String series(HandoverMeter meter, String group, String node, String values) {
         return series(PrometheusFiles.name(meter) + "{group=\"" + group + "\", node=\"" + node + "\"}", values);
     }

@@ -22,7 +22,7 @@ public final class GuardRows {
     private static final int SAMPLES = 7;
     private static final int MAX_GUARDS = 500;
     private static final List<String> SUMS =
-            List.of("instances", "open", "probing", "succeeded", "failed", "refused", "inUse", "limit");
+            List.of("instances", "open", "probing", "succeeded", "failed", "refused", "inUse", "limit", "givenUp");
 
     private final List<GuardRegistry> registries = new CopyOnWriteArrayList<>();
     private final Deque<Map<String, GuardStatus>> samples = new ArrayDeque<>();
@@ -70,7 +70,8 @@ public final class GuardRows {
                 .with("failed", increase(now, before, GuardStatus::failed))
                 .with("refused", increase(now, before, status -> status.refusedOpen() + status.refusedFull()))
                 .with("inUse", now.inUse())
-                .with("limit", now.limit());
+                .with("limit", now.limit())
+                .with("givenUp", now.givenUp());
     }
 
     private static long increase(GuardStatus now, @Nullable GuardStatus before, Function<GuardStatus, Long> count) {
