@@ -6,7 +6,6 @@ import io.github.resilience4j.retry.Retry;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -72,15 +71,6 @@ final class AsyncCall<T extends @Nullable Object> {
     void cancelAsBeaten() {
         beaten = true;
         result.cancel(true);
-    }
-
-    /** Ends a guarded call in the way in which its caller has ended a future around it: cancelled, or by a deadline. */
-    static void giveUp(CompletableFuture<?> call, CompletableFuture<?> outer) {
-        if (outer.isCancelled()) {
-            call.cancel(true);
-        } else if (!call.isDone()) {
-            call.completeExceptionally(new TimeoutException("the caller no longer waits"));
-        }
     }
 
     /** Ends the current attempt, because the result was completed or cancelled from outside. */

@@ -1,6 +1,8 @@
 package dev.handover.guard;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -27,6 +29,15 @@ final class Deadlines {
     Deadlines(Time time, long delayNanos) {
         this.time = time;
         this.delayNanos = delayNanos;
+    }
+
+    /** Ends a guarded call in the way in which its caller has ended a future around it: cancelled, or by a deadline. */
+    static void passOn(CompletableFuture<?> call, CompletableFuture<?> outer) {
+        if (outer.isCancelled()) {
+            call.cancel(true);
+        } else if (!call.isDone()) {
+            call.completeExceptionally(new TimeoutException("the caller no longer waits"));
+        }
     }
 
     void enter(Timed timed) {

@@ -206,7 +206,7 @@ final class EndpointCall<T, R extends @Nullable Object> {
                 other.call.cancelAsBeaten();
             } else {
                 other.use.givenUp(result.isCancelled());
-                AsyncCall.giveUp(other.stage, result);
+                Deadlines.passOn(other.stage, result);
             }
         }
     }

@@ -31,7 +31,7 @@ final class Fallbacks {
                         result.completeExceptionally(failure);
                     }
                 });
-        result.whenComplete((value, failure) -> AsyncCall.giveUp(call, result));
+        result.whenComplete((value, failure) -> Deadlines.passOn(call, result));
         return result;
     }
 }
