@@ -176,8 +176,6 @@ final class AsyncCall<T extends @Nullable Object> {
         private volatile long lastElementNanos;
         /** Completes when the thread has returned that runs the call or subscribes; null if none is known. */
         private volatile @Nullable CompletableFuture<Boolean> returned;
-        /** The guard's answers when the call entered an executor's queue; -1 if other calls were overdue then. */
-        private long answersBefore;
 
         Attempt(@Nullable Bulkhead permit, long begin, long stamp) {
             lasting = permit == layers.shared.bulkhead() ? permit : null;
@@ -203,7 +201,7 @@ final class AsyncCall<T extends @Nullable Object> {
                 return;
             }
             if (begun instanceof ExecutorCall<T> queued) {
-                answersBefore = layers.late.overdue() > 0 ? -1 : layers.answers();
+                queued.answersBefore = layers.late.overdue() > 0 ? -1 : layers.answers();
                 returned = queued.returned;
             }
             stage = begun;
@@ -322,7 +320,8 @@ final class AsyncCall<T extends @Nullable Object> {
 
         /** In a burst against a healthy service, no call is overdue at first, and answers arrive during the wait. */
         private boolean waitedForHangingCalls() {
-            return answersBefore < 0 || layers.answers() == answersBefore;
+            return stage instanceof ExecutorCall<T> queued
+                    && (queued.answersBefore < 0 || queued.answersBefore == layers.answers());
         }
 
         /** Returns the permit of an attempt that was given up after this time, and may still run. */

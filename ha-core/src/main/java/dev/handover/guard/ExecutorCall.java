@@ -12,6 +12,9 @@ final class ExecutorCall<T extends @Nullable Object> extends CompletableFuture<T
     /** Completes when the call occupies no thread and never will. A cancellation does not mean that. */
     final CompletableFuture<Boolean> returned = new CompletableFuture<>();
 
+    /** The guard's answers when the call was queued; -1 if other calls were overdue then. Set before it is shared. */
+    long answersBefore;
+
     private final Callable<? extends T> call;
     private final boolean interrupting;
     private final Time time;
