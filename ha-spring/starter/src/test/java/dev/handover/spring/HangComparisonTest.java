@@ -34,8 +34,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -81,8 +81,7 @@ class HangComparisonTest {
     }
 
     /** The bulkhead is smaller than the number of failures that open the breaker, as with the defaults. */
-    private record Settings(
-            Duration limit, int window, int bulkhead, int mostThreads, UnaryOperator<GuardBuilder> guard) {
+    private record Settings(Duration limit, int window, int bulkhead, int mostThreads, Consumer<GuardBuilder> guard) {
         Duration deadline() {
             return limit.dividedBy(2);
         }
@@ -146,7 +145,7 @@ class HangComparisonTest {
     void shouldDoTheSameWithAllDefaults() throws Exception {
         for (Caller caller : Caller.values()) {
             compare(
-                    new Settings(Duration.ofSeconds(2), 50, 20, 2 * AdaptiveLimit.DEFAULTS.max(), guard -> guard),
+                    new Settings(Duration.ofSeconds(2), 50, 20, 2 * AdaptiveLimit.DEFAULTS.max(), guard -> {}),
                     List.of(caller));
         }
     }
@@ -220,8 +219,9 @@ class HangComparisonTest {
             return group(scenario, service);
         }
         GuardRegistry registry = GuardRegistry.create();
-        Guard guard =
-                scenario.settings.guard.apply(Guard.named(NAME)).in(registry).build();
+        GuardBuilder builder = Guard.named(NAME).in(registry);
+        scenario.settings.guard.accept(builder);
+        Guard guard = builder.build();
         GuardBeans beans = new GuardBeans(new DefaultListableBeanFactory(), registry, Map.of());
         ProxyFactory proxy = new ProxyFactory(new Client());
         proxy.addAdvisor(new AsyncAnnotationAdvisor(threads, null));
@@ -253,7 +253,7 @@ class HangComparisonTest {
                 .endpoint("a", service)
                 .endpoint("b", service)
                 .selection(Selection.ROUND_ROBIN)
-                .guard(scenario.settings.guard::apply)
+                .guard(scenario.settings.guard)
                 .build();
         return new Side(
                 () -> scenario.way == Way.GROUP_CALL
