@@ -137,7 +137,9 @@ final class Layers implements BlockingCall.Counter {
                 probes.refused(breaker);
             }
             breakerLog.check(breaker);
-            throw new GuardOpenException(name, breaker.getState().toString(), closedAgainIn(breaker));
+            CircuitBreaker.State state = breaker.getState(); // a breaker refuses calls just before it shows as open
+            state = state == CircuitBreaker.State.CLOSED ? CircuitBreaker.State.OPEN : state;
+            throw new GuardOpenException(name, state.toString(), closedAgainIn(breaker));
         }
         RateLimiter rate = shared.rateLimiter();
         long wait = rate == null ? 0 : rate.reservePermission();
