@@ -26,6 +26,7 @@ final class DeployCommand {
     private static final Duration LONGEST_RUN = Duration.ofHours(1);
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final Duration REMINDER = Duration.ofSeconds(30);
+    private static final String CUT_SHORT = "kill that instance, if the run may be cut short";
     private static final String RECORD = "blue-green:";
 
     /** Connects at the first call that succeeds. */
@@ -155,9 +156,9 @@ final class DeployCommand {
                 String why = colour + " still finishes a run of " + jobs + " on " + node;
                 if (environment.nanoTime() - deadlineNanos >= 0) {
                     throw new RefusedException(why + " after " + LONGEST_RUN.toMinutes() + " min, so nothing was"
-                            + " deployed; try again later, or stop that instance if the run may be cut short");
+                            + " deployed; try again later, or " + CUT_SHORT);
                 }
-                show(why);
+                show(why + "; the deployment waits up to " + LONGEST_RUN.toMinutes() + " min. Or " + CUT_SHORT);
                 return true;
             }
         }

@@ -80,6 +80,7 @@ final class JobCommands {
         CommandResult result = new CommandResult()
                 .with("job", job.id())
                 .with("state", job.removed() ? "removed" : JobProblems.state(job))
+                .with("instance", job.instance())
                 .with("schedule", job.schedule())
                 .with("next", job.nextDue() == null ? null : job.nextDue().truncatedTo(ChronoUnit.SECONDS));
         if (job.paused() != null) {

@@ -25,6 +25,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Simulated
 @Tag(Tier.SLOW)
@@ -145,38 +147,52 @@ class SwitchCommandTest {
         }
     }
 
-    @Test
-    void shouldNotReplaceAColourThatStillFinishesARun() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotReplaceAColourThatStillFinishesARun(boolean goesBack) throws Exception {
         try (AdminCluster cluster =
                 new AdminCluster(SimulatedTests.directory()).withStore(List.of("--voters", voters))) {
             cluster.start("a", "b", "c");
             BlueGreen blue = deployed(cluster.node("a"), "blue", () -> true);
             Await.until("blue is live", blue::isLive);
-            Latch begun = new Latch();
             Latch mayEnd = new Latch();
-            Jobs.recurring(cluster.node("a"), "billing")
-                    .fixedDelay(Duration.ofDays(1))
-                    .execute(run -> {
-                        begun.open();
-                        mayEnd.await();
-                    });
-            begun.await();
+            if (!goesBack) {
+                beginRun(cluster.node("a"), mayEnd);
+            }
             TestThread<Ran> release = deployment();
             BlueGreen green = deployed(cluster.node("b"), "green", () -> true);
-            assertThat(release.get().out()).contains("blue still has a run of billing on a");
+            assertThat(release.get().out()).contains(goesBack ? "drained" : "blue still has a run of billing on a");
+            if (goesBack) {
+                beginRun(cluster.node("b"), mayEnd);
+                assertThat(ask("orders", "--back", "--wait").code()).isZero();
+            }
 
             TestThread<Ran> next = TestThread.call(() -> ask("orders", "--deploy", "false"));
             TestEnvironment.current().sleep(Duration.ofSeconds(40).toNanos());
             mayEnd.open();
 
+            String idle = goesBack ? "green" : "blue";
             assertThat(next.get().err())
                     .containsSubsequence(
-                            "waiting: blue still finishes a run of billing on a",
-                            "waiting: blue still finishes",
-                            "'false blue' ended with 1");
+                            "waiting: " + idle + " still finishes a run of billing on " + (goesBack ? "b" : "a"),
+                            "waiting: " + idle + " still finishes",
+                            "'false " + idle + "' ended with 1");
             green.close();
             blue.close();
         }
+    }
+
+    /** The run ignores interrupts. */
+    private static void beginRun(HaNode node, Latch mayEnd) throws InterruptedException {
+        Latch begun = new Latch();
+        Jobs.recurring(node, "billing").fixedDelay(Duration.ofDays(1)).execute(run -> {
+            begun.open();
+            while (!mayEnd.isOpen()) {
+                TestEnvironment.current().park(Duration.ofMillis(100).toNanos());
+                Thread.interrupted();
+            }
+        });
+        begun.await();
     }
 
     /** The script only orders the deployment, which begins some simulated seconds later. */

@@ -2,6 +2,7 @@ package dev.handover.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.GroupId;
 import dev.handover.jobs.Jobs;
 import dev.handover.ops.OpsAccess;
 import dev.handover.ops.OpsVerdict;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -84,7 +86,13 @@ class JobsShownTest {
         }
         cluster.simulator.sleep(Duration.ofSeconds(15));
         cluster.running.get(runs.get(0)).node().leadership("export").handOver("maintenance");
-        cluster.simulator.sleep(Duration.ofSeconds(15));
+        for (int second = 0; second < 15; second++) {
+            cluster.simulator.sleep(Duration.ofSeconds(1));
+            assertThat(Stream.of("a", "b")
+                            .flatMap(name -> cluster.running.get(name).node().status(GroupId.of("export")).stream()))
+                    .as("the wait for the run is no outage")
+                    .allMatch(status -> status.leaderless() == null);
+        }
 
         OpsVerdict verdict = cluster.model("d").currentSnapshot().join().verdict();
         assertThat(verdict.headline()).startsWith("Critical. Job export hangs. ");

@@ -39,6 +39,11 @@ public record JobStatus(
         LastRun last,
         long missed,
         long failed) {
+    /** Returns the instance that has the present run, or else the leader; null if it is unknown. */
+    public @Nullable String instance() {
+        return hangsOn != null ? hangsOn : leader;
+    }
+
     static String id(String leadership, String name) {
         return leadership.equals(name) ? name : leadership + "/" + name;
     }

@@ -5,12 +5,13 @@ import dev.handover.replication.internal.values.ColourRuns;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The runs that an instance finishes after its colour has ceased to be live. Their elections stay with it meanwhile.
+ * The runs that an instance finishes after its colour has ceased to be live.
  *
- * @param groups those elections
+ * @param groups the elections that stay with it meanwhile. A rejected version interrupts its runs, and keeps none
  * @param jobs the ids of the jobs that run; {@code ha-admin} reads them, too
  * @param delayed the jobs and listeners that the new colour could not begin in time, because they need such an election
  */
@@ -25,7 +26,7 @@ record FinishingRuns(List<String> groups, List<String> jobs, List<String> delaye
         /** The last time without such a run. */
         private long idleNanos;
 
-        FinishingRuns update(List<ColourRuns.Run> runs, long nowNanos) {
+        FinishingRuns update(List<ColourRuns.Run> runs, Predicate<Object> isKept, long nowNanos) {
             if (runs.isEmpty()) {
                 idleNanos = nowNanos;
             }
@@ -35,7 +36,10 @@ record FinishingRuns(List<String> groups, List<String> jobs, List<String> delaye
                     .forEach(name -> delayedUntilNanos.put(name, nowNanos + (nowNanos - idleNanos)));
             delayedUntilNanos.values().removeIf(untilNanos -> untilNanos - nowNanos < 0);
             return new FinishingRuns(
-                    names(runs.stream().map(ColourRuns.Run::election).filter(GroupId.class::isInstance)),
+                    names(runs.stream()
+                            .map(ColourRuns.Run::election)
+                            .filter(GroupId.class::isInstance)
+                            .filter(isKept)),
                     names(runs.stream().map(ColourRuns.Run::job)),
                     names(delayedUntilNanos.keySet().stream()));
         }

@@ -4,6 +4,7 @@ import dev.handover.GroupId;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.internal.NodeColours;
 import dev.handover.replication.protocol.FeatureLevels;
 import dev.handover.takeover.bluegreen.InstanceReport.Task;
 import dev.handover.takeover.bluegreen.InstanceReport.Vitals;
@@ -139,7 +140,8 @@ final class Participant {
         List<ReplicatedLog> covered = instance.covered();
         unfit = replicas.problem(covered);
         refuses = refusesTraffic();
-        finishing = runs.update(instance.claim().finishing(), instance.now());
+        finishing =
+                runs.update(instance.claim().finishing(), NodeColours.of(instance.node())::isFinishing, instance.now());
         instance.traffic().tick();
         boolean isLive = record != null && record.live().equals(instance.colour());
         balancer.update(isLive, unfit.isEmpty() && !refuses && !drained);

@@ -113,15 +113,15 @@ class FinishingRunsTest {
     void shouldExcuseADelayedJobForAsLongAgainAsItHasWaited() {
         FinishingRuns.Tracker tracker = new FinishingRuns.Tracker();
         var run = new ColourRuns.Run(GroupId.of("mail"), "mail/Mail.send", List.of("Mail.send", "in,box"));
-        tracker.update(List.of(), 100);
+        tracker.update(List.of(), any -> true, 100);
 
-        FinishingRuns waiting = tracker.update(List.of(run), 150);
+        FinishingRuns waiting = tracker.update(List.of(run), any -> true, 150);
 
         assertThat(waiting.keeps(GroupId.of("mail"))).isTrue();
         assertThat(List.of("job Mail.send", "listener in,box")).allMatch(waiting::delays);
         assertThat(List.of("job Mail.fetch", "GET Mail.send")).noneMatch(waiting::delays);
-        assertThat(tracker.update(List.of(), 199))
+        assertThat(tracker.update(List.of(), any -> true, 199))
                 .isEqualTo(new FinishingRuns(List.of(), List.of(), waiting.delayed()));
-        assertThat(tracker.update(List.of(), 201)).isEqualTo(FinishingRuns.NONE);
+        assertThat(tracker.update(List.of(), any -> true, 201)).isEqualTo(FinishingRuns.NONE);
     }
 }

@@ -83,7 +83,7 @@ final class LeaderAbsence {
         long lacked = nowNanos - sinceNanos;
         boolean restarts =
                 lacked >= RESTART_NANOS && !replica.extensions().awaited().isEmpty();
-        if (lacked < patienceNanos && !restarts && !reported) {
+        if (lacked < patienceNanos + waitForFormerLeaderNanos(now) && !restarts && !reported) {
             return false;
         }
         if (reported && nowNanos - explainedNanos < EXPLANATION_NANOS) {
@@ -100,6 +100,13 @@ final class LeaderAbsence {
             }
         }
         return !reported;
+    }
+
+    /** R32: a new leader of a job waits for the former one's work, which is no outage. */
+    private long waitForFormerLeaderNanos(Standing now) {
+        return now.role() == Role.RECONCILING && !replica.guarantees().hasState() && replica.storeProblem() == null
+                ? replica.node().options().timeouts().jobPatience().toNanos()
+                : 0;
     }
 
     private Level level(Level usual, String text) {

@@ -82,9 +82,9 @@ public final class ColourClaims {
             }
         }
 
-        /** Returns the runs that this instance finishes although its colour is no longer live. */
+        /** Returns the runs that have not ended although this colour is no longer live, even if they were interrupted. */
         public List<ColourRuns.Run> finishing() {
-            return jobsWait == null || !letsRunsFinish
+            return jobsWait == null
                     ? List.of()
                     : runs.all().stream()
                             .filter(run -> ownerOf(run.election()) == this)

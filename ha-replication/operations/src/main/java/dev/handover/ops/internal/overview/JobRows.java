@@ -22,7 +22,7 @@ public final class JobRows {
                 .filter(job -> !job.removed())
                 .sorted(Comparator.comparing(JobProblems::level).reversed())
                 .forEach(job -> {
-                    rows.add(job(job).with("host", job.leader() == null ? null : host.apply(job.leader())));
+                    rows.add(job(job).with("host", job.instance() == null ? null : host.apply(job.instance())));
                     job.runs().forEach(run -> rows.add(run(job, run).with("host", host.apply(run.instance()))));
                     failures(job, host, rows);
                 });

@@ -97,14 +97,15 @@ public final class JobProblems {
         RunResult run = lastFailure(job).orElse(null);
         String hangsOn = job.hangsOn();
         String hanging = hangsOn != null
-                ? "A run has lost its leadership and ignores its interrupt (on " + host(seen, hangsOn) + ")"
+                ? "The job has moved, and a run ignores its interrupt (on " + host(seen, hangsOn) + ")"
                 : run == null ? null : "A run has passed its time limit and ignores its interrupt" + where(seen, run);
         if (hangs(job) && hanging != null) {
             return new Problem(
                     state,
                     Words.subject("job", names, "hangs", "hang"),
                     first + hanging + ". No other can begin.",
-                    "Take a thread dump of that instance, and restart it. Give the job's sockets time-outs.",
+                    (hangsOn == null ? "" : "If the run still makes progress, let it end. Otherwise: ")
+                            + "Take a thread dump of that instance, and restart it. Give the job's sockets time-outs.",
                     "",
                     "");
         } else if (job.paused() != null) {
