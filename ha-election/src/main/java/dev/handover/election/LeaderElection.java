@@ -2,6 +2,7 @@ package dev.handover.election;
 
 import dev.handover.Registration;
 import dev.handover.election.zookeeper.ConnectStrings;
+import dev.handover.election.zookeeper.CuratorSettings;
 import dev.handover.election.zookeeper.ZooKeeperAccess;
 import dev.handover.election.zookeeper.ZooKeeperTls;
 import dev.handover.evidence.EvidenceSigner;
@@ -124,7 +125,8 @@ public final class LeaderElection implements Pausable, AutoCloseable {
     }
 
     /**
-     * Returns a builder for an election on the application's client, which stays open. Its namespace is not used.
+     * Returns a builder for an election on the application's client, which stays open. Its namespace is not used, so
+     * make that a part of the path.
      *
      * <p>By default, Curator replaces the client's connect string by the addresses in the ensemble's configuration. If
      * these cannot be reached from here, because of a mapped port, a proxy or TLS, build the client with {@code
@@ -135,7 +137,9 @@ public final class LeaderElection implements Pausable, AutoCloseable {
      *     must not be used for anything else
      */
     public static Builder builder(CuratorFramework client, String path) {
-        return new Builder(client, "", path);
+        Builder builder = new Builder(client, "", path);
+        CuratorSettings.warnOfElection(client.getNamespace(), path);
+        return builder;
     }
 
     /**

@@ -20,6 +20,7 @@ import dev.handover.replication.transport.Transport;
 import dev.handover.spring.internal.properties.HandoverProperties;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
@@ -61,6 +62,38 @@ class ZooKeeperAutoConfigurationTest {
                 .doesNotHaveBean(ConfigurationStore.class)
                 .doesNotHaveBean(Transport.class)
                 .doesNotHaveBean(HaNode.class));
+    }
+
+    @Test
+    @Tag(Tier.SYSTEM)
+    void shouldNotStartInTheClusterOfAnotherNamespace() throws Exception {
+        try (EmbeddedZooKeeper server =
+                        EmbeddedZooKeeper.builder().dataDirectory(directory).start();
+                CuratorFramework client = CuratorFrameworkFactory.builder()
+                        .connectString(server.connectString())
+                        .zookeeperFactory(new QuietZooKeeperFactory())
+                        .retryPolicy(new RetryOneTime(100))
+                        .build()) {
+            client.start();
+            assertThat(client.blockUntilConnected(30, TimeUnit.SECONDS)).isTrue();
+            ApplicationContextRunner shop = plain.withPropertyValues(
+                    "handover.store=zookeeper", "spring.application.name=shop", "handover.transport.host=127.0.0.1");
+            ApplicationContextRunner staging = in(shop, client, "staging");
+
+            in(shop, client, "production").run(context -> assertThat(context).hasSingleBean(HaNode.class));
+
+            staging.run(context -> assertThat(context)
+                    .getFailure()
+                    .hasMessageContainingAll("handover.cluster", "'/production'", "'/staging'"));
+            staging.withPropertyValues("handover.cluster=shop-staging")
+                    .run(context -> assertThat(context).hasSingleBean(HaNode.class));
+        }
+    }
+
+    private static ApplicationContextRunner in(
+            ApplicationContextRunner application, CuratorFramework client, String namespace) {
+        return application.withInitializer(
+                context -> context.getBeanFactory().registerSingleton("curator", client.usingNamespace(namespace)));
     }
 
     @Test

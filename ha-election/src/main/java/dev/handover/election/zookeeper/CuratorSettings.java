@@ -4,12 +4,16 @@ import dev.handover.logging.Loggers;
 import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.curator.framework.AuthInfo;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.imps.CuratorFrameworkState;
+import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.proto.CreateRequest;
+import org.apache.zookeeper.server.quorum.flexible.QuorumVerifier;
 import org.slf4j.Logger;
 
 /**
@@ -23,7 +27,28 @@ import org.slf4j.Logger;
 public final class CuratorSettings {
     private static final Logger LOG = Loggers.of(CuratorSettings.class);
 
+    static final String TRACKER_ADVICE = "Curator replaces the servers of its client by those in the ensemble's own"
+            + " configuration. If these cannot be reached from here, build the client with ensembleTracker(false), or"
+            + " give Handover the connect string, in Spring handover.zookeeper.connect-string";
+
+    /** The name, address and port of a handle's server. ZooKeeper shows them only in the handle's text. */
+    private static final Pattern SERVER = Pattern.compile(" remoteserver:([^/ ]*)/([^ ]+)(:[0-9]+) ");
+
     private CuratorSettings() {}
+
+    /** Warns if the client has a namespace that the path of its election lacks. */
+    public static void warnOfElection(String namespace, String path) {
+        if (!namespace.isEmpty() && !(path + "/").contains("/" + namespace + "/")) {
+            LOG.warn(
+                    "The namespace '{}' of the Curator client does not apply to the election {}, so applications with"
+                            + " other namespaces share it, and only one of them leads. To separate them, stop all"
+                            + " candidates and change the path to /{}{}, in Spring handover.election.path",
+                    namespace,
+                    path,
+                    namespace,
+                    path);
+        }
+    }
 
     /** Warns if the client has a namespace, which does not separate stores with the default cluster. */
     static void warnOfNamespace(String namespace) {
@@ -48,20 +73,39 @@ public final class CuratorSettings {
             throw new IllegalArgumentException("the Curator client is " + client.getState()
                     + "; start it first, in Spring with @Bean(initMethod = \"start\")");
         }
-        boolean isSecure;
+        ZooKeeper handle;
         try {
-            isSecure = client.getZookeeperClient()
-                    .getZooKeeper()
-                    .getClientConfig()
-                    .getBoolean(ZKClientConfig.SECURE_CLIENT);
+            handle = client.getZookeeperClient().getZooKeeper();
         } catch (Exception e) {
             throw new IllegalArgumentException("the Curator client cannot open a session; check its settings: " + e, e);
         }
+        boolean isSecure = handle.getClientConfig().getBoolean(ZKClientConfig.SECURE_CLIENT);
         if (isSecure && !hasTls && !Boolean.getBoolean(ZKClientConfig.SECURE_CLIENT)) {
             throw new IllegalArgumentException("the Curator client uses TLS, whose settings Handover does not copy;"
                     + " set tls(ZooKeeperTls), in Spring handover.zookeeper.ssl.bundle");
         }
-        return client.getZookeeperClient().getCurrentConnectionString();
+        String servers = client.getZookeeperClient().getCurrentConnectionString();
+        QuorumVerifier tracked = client.getCurrentConfig();
+        return tracked == null || tracked.getAllMembers().isEmpty()
+                ? servers
+                : withServerOf(handle.toString(), servers);
+    }
+
+    /** Curator's tracker overwrites the application's addresses. Only the one that is in use can still be had. */
+    static String withServerOf(String handle, String connectString) {
+        Matcher server = SERVER.matcher(handle);
+        if (!server.find()) {
+            return connectString;
+        }
+        String address = server.group(2) + server.group(3);
+        String name = server.group(1).isEmpty() ? address : server.group(1) + server.group(3);
+        List<String> listed = List.of(ConnectStrings.servers(connectString).split(",", -1));
+        if (listed.contains(name) || listed.contains(address)) {
+            return connectString;
+        }
+        LOG.warn(
+                "Handover uses {}, and {}, to which the Curator client is connected. {}", listed, name, TRACKER_ADVICE);
+        return name + "," + connectString;
     }
 
     /**

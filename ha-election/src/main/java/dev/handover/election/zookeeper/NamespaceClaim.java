@@ -2,43 +2,80 @@ package dev.handover.election.zookeeper;
 
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
-import dev.handover.coordination.StoreRefusedException;
 import dev.handover.coordination.VersionedRecord;
+import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
 
 /**
- * Notices two applications that rely on their Curator namespaces to keep them apart. The first one records its
- * namespace in the default cluster, and the replicas of a client with another one are refused.
- *
- * @param isChosen whether the application has named the default cluster, and so may share it
+ * Keeps apart applications that rely on their Curator namespaces for that. The first one records its namespace in the
+ * cluster, and a client with another one is refused. The namespace is not part of the paths, because running nodes of
+ * earlier releases would then elect a second leader. Any thread.
  */
-record NamespaceClaim(String namespace, boolean isChosen) {
+final class NamespaceClaim {
+    private static final Logger LOG = Loggers.of(NamespaceClaim.class);
     private static final String RECORD = "curator-namespace";
+    /** Follows the namespace if the cluster is older than the record, and so may have nodes of several namespaces. */
+    private static final String OLDER = "\nolder";
 
-    /** Fails with a {@link StoreRefusedException} if the cluster belongs to another namespace. */
-    CompletableFuture<Boolean> make(RecordStore records) {
-        String own = "/" + namespace;
-        return records.compareAndSet(RECORD, RecordStore.NOT_EXISTING, own.getBytes(StandardCharsets.UTF_8))
-                .thenCompose(outcome -> {
-                    if (isChosen || outcome instanceof RecordOutcome.Applied) {
-                        return CompletableFuture.completedFuture(true);
-                    }
-                    VersionedRecord other =
-                            outcome instanceof RecordOutcome.Conflict conflict ? conflict.current() : null;
-                    return CompletableFuture.failedFuture(
-                            other == null
-                                    ? new IOException(
-                                            "the record " + RECORD + " got no answer from ZooKeeper: " + outcome)
-                                    : refusal(own, new String(other.content(), StandardCharsets.UTF_8)));
-                });
+    private final String own;
+    private final String cluster;
+    private final boolean isChosen;
+    private volatile boolean isAdmitted;
+
+    /** @param isChosen whether the user has named the cluster */
+    NamespaceClaim(String namespace, String cluster, boolean isChosen) {
+        own = "/" + namespace;
+        this.cluster = cluster;
+        this.isChosen = isChosen;
     }
 
-    private static StoreRefusedException refusal(String own, String other) {
-        return new StoreRefusedException("/handover in this ZooKeeper belongs to an application with the Curator"
-                + " namespace '" + other + "', and this one has '" + own + "'. Namespaces do not apply to Handover, so"
-                + " both would share their jobs and state. Give this application its own handover.cluster, in plain"
-                + " Java cluster(String). If the stored state is its own, set it to 'handover'");
+    /** Returns the refusal if the cluster belongs to another namespace, and otherwise an empty text. */
+    CompletableFuture<String> make(RecordStore records, Supplier<CompletableFuture<Boolean>> hasGroups) {
+        if (isAdmitted) {
+            return CompletableFuture.completedFuture("");
+        }
+        return hasGroups.get().thenCompose(isUsed -> {
+            String claim = isUsed && !isDefault() ? own + OLDER : own; // earlier releases compare the default's bytes
+            return records.compareAndSet(RECORD, RecordStore.NOT_EXISTING, claim.getBytes(StandardCharsets.UTF_8))
+                    .thenApply(outcome -> refusal(outcome instanceof RecordOutcome.Applied ? claim : found(outcome)));
+        });
+    }
+
+    private boolean isDefault() {
+        return cluster.equals("handover");
+    }
+
+    private static String found(RecordOutcome outcome) {
+        VersionedRecord other = outcome instanceof RecordOutcome.Conflict conflict ? conflict.current() : null;
+        if (other == null) {
+            throw new CompletionException(
+                    new IOException("the record " + RECORD + " got no answer from ZooKeeper: " + outcome));
+        }
+        return new String(other.content(), StandardCharsets.UTF_8);
+    }
+
+    private String refusal(String claim) {
+        String owner = claim.replace(OLDER, "");
+        if (!owner.equals(own)) {
+            boolean mayBeShared = isDefault() || claim.endsWith(OLDER);
+            String problem = "/" + cluster + " in this ZooKeeper belongs to an application with the Curator namespace '"
+                    + owner + "', and this one has '" + own + "'. Namespaces do not apply to Handover, so both would"
+                    + " share their jobs and state. Give this application its own handover.cluster, in plain Java"
+                    + " cluster(String)";
+            if (!isChosen || !mayBeShared) {
+                return problem + ". If the stored state is its own, "
+                        + (mayBeShared
+                                ? "set it to '" + cluster + "'"
+                                : "delete the znode /" + cluster + "/records/" + RECORD);
+            }
+            LOG.warn("{}", problem);
+        }
+        isAdmitted = true;
+        return "";
     }
 }

@@ -79,13 +79,14 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
         cluster = builder.cluster;
         isNamedByApplication = builder.isNamedByApplication;
         tls = builder.tls;
-        namespace = builder.namespace != null && cluster.equals("handover")
-                ? new NamespaceClaim(builder.namespace, builder.namesCluster)
-                : null;
+        namespace = builder.namespace == null
+                ? null
+                : new NamespaceClaim(builder.namespace, cluster, builder.namesCluster && !isNamedByApplication);
         paths = Paths.ofCluster(ConnectStrings.chroot(connectString), builder.cluster);
         // The session starts a thread, so every option must have been checked by now.
         session = new ZooKeeperSession(
                 connectString,
+                namespace == null ? "" : ". " + CuratorSettings.TRACKER_ADVICE,
                 builder.sessionTimeout,
                 builder.operationTimeout,
                 builder.watchRefreshInterval,
@@ -114,8 +115,9 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
 
     /**
      * Returns a builder for a store with the servers, chroot, credentials and access list of the application's client.
-     * The store opens a session of its own, and leaves the client open. The client's namespace is not used: separate
-     * applications with {@link Builder#cluster}. If the client uses TLS, set {@link Builder#tls}.
+     * The store opens a session of its own, and leaves the client open. Its znodes are not below the client's
+     * namespace, and a cluster refuses the replicas of a second namespace: separate applications with {@link
+     * Builder#cluster}. If the client uses TLS, set {@link Builder#tls}.
      *
      * @param client a started client from {@code CuratorFrameworkFactory}
      */
@@ -355,12 +357,25 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
      * group.
      */
     CompletableFuture<Boolean> claim(GroupId group, ReplicaId replica, String cluster, boolean isElection) {
-        CompletableFuture<Boolean> allowed =
-                namespace == null ? CompletableFuture.completedFuture(true) : namespace.make(records);
-        return allowed.thenCompose(own -> unlessInDefaultCluster(group))
+        return claimNamespace()
+                .thenCompose(refusal -> refusal.isEmpty()
+                        ? unlessInDefaultCluster(group)
+                        : CompletableFuture.failedFuture(new StoreRefusedException(refusal)))
                 .thenCompose(own -> session.submit(new ClaimGroup(session, paths, group, replica, cluster, isElection)))
                 .thenCompose(
                         claimed -> membership.undisputed(replica.node(), group).thenApply(alone -> claimed));
+    }
+
+    /**
+     * Internal: claims the cluster for the namespace of the Curator client. Returns the refusal if it belongs to
+     * another one, and otherwise an empty text. No release promises this method.
+     *
+     * @hidden
+     */
+    public CompletableFuture<String> claimNamespace() {
+        return namespace == null
+                ? CompletableFuture.completedFuture("")
+                : namespace.make(records, () -> groups().thenApply(found -> !found.isEmpty()));
     }
 
     /** An application that gives up its disks must not elect a second leader for its jobs under a new path. */

@@ -46,6 +46,8 @@ final class ZooKeeperSession implements AutoCloseable {
     private static final long UNWATCH_MILLIS = 1000;
 
     private final String connectString;
+    private final String advice;
+    private final Duration sessionTimeout;
     private final Duration operationTimeout;
     private final @Nullable ZooKeeperTls tls;
     private final ZooKeeperAccess access;
@@ -67,14 +69,18 @@ final class ZooKeeperSession implements AutoCloseable {
     private long changes;
     private String found = ""; // by the probe, while there is no session
 
+    /** @param advice follows the reason why no server is reached */
     ZooKeeperSession(
             String connectString,
+            String advice,
             Duration sessionTimeout,
             Duration operationTimeout,
             Duration refreshInterval,
             @Nullable ZooKeeperTls tls,
             ZooKeeperAccess access) {
         this.connectString = connectString;
+        this.advice = advice;
+        this.sessionTimeout = sessionTimeout;
         this.operationTimeout = operationTimeout;
         this.tls = tls;
         this.access = access;
@@ -100,6 +106,11 @@ final class ZooKeeperSession implements AutoCloseable {
                 (retries, elapsedMillis, sleeper) -> false,
                 false);
         scheduleRefresh(refreshInterval);
+    }
+
+    /** Returns the session time-out that is requested from the servers. */
+    Duration sessionTimeout() {
+        return sessionTimeout;
     }
 
     /** Returns how long an operation may take. */
@@ -372,7 +383,7 @@ final class ZooKeeperSession implements AutoCloseable {
             if (connected != null || closed.get()) {
                 return;
             }
-            found = what;
+            found = what + advice;
             changes++;
             reachability = describe(KeeperState.Disconnected);
         }

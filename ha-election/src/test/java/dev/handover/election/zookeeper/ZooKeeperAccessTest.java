@@ -10,6 +10,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.handover.Await;
+import dev.handover.FreePort;
 import dev.handover.GroupId;
 import dev.handover.Tier;
 import dev.handover.coordination.CasOutcome;
@@ -22,6 +23,8 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.imps.DefaultACLProvider;
@@ -179,6 +182,94 @@ class ZooKeeperAccessTest {
                     .hasMessageContainingAll("'/shop'", "'/billing'", "handover.cluster");
             boot(billing.cluster("billing"));
             boot(billing.cluster("handover"));
+        }
+    }
+
+    @Test
+    void shouldRefuseASecondNamespaceInTheClusterOfAnApplication() throws Exception {
+        try (CuratorFramework client = curator().build()) {
+            client.start();
+            boot(ZooKeeperConfigurationStore.builder(server.connectString()).cluster("used"));
+            var production = ZooKeeperConfigurationStore.builder(client.usingNamespace("production"));
+            var staging = ZooKeeperConfigurationStore.builder(client.usingNamespace("staging"));
+
+            assertThat(refusal(production.clusterOfApplication("used"))).isEmpty();
+            assertThat(refusal(production)).isEmpty();
+            assertThat(refusal(staging.clusterOfApplication("used")))
+                    .contains("'/production'", "'/staging'", "set it to 'used'");
+            assertThat(refusal(ZooKeeperConfigurationStore.builder(client.usingNamespace("staging"))
+                            .cluster("used")))
+                    .as("a cluster that is older than its claim may be shared")
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void shouldRefuseASecondNamespaceInANewClusterEvenIfItIsNamed() throws Exception {
+        try (CuratorFramework client = curator().build()) {
+            client.start();
+            var production = ZooKeeperConfigurationStore.builder(client.usingNamespace("production"));
+            var staging = ZooKeeperConfigurationStore.builder(client.usingNamespace("staging"));
+            boot(production.cluster("news"));
+            boot(production);
+
+            assertThatThrownBy(() -> boot(staging.cluster("news")))
+                    .cause()
+                    .isInstanceOf(StoreRefusedException.class)
+                    .hasMessageContainingAll("handover.cluster", "delete the znode /news/records/curator-namespace");
+            client.delete().forPath("/news/records/curator-namespace");
+            assertThat(refusal(staging)).isEmpty();
+        }
+    }
+
+    private static String refusal(ZooKeeperConfigurationStore.Builder builder) throws Exception {
+        try (ZooKeeperConfigurationStore store = builder.build()) {
+            return Await.get(store.claimNamespace());
+        }
+    }
+
+    @Test
+    void shouldWarnOfANamespaceThatThePathOfAnElectionLacks() {
+        Logger logger = (Logger) LoggerFactory.getLogger(CuratorSettings.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try (CuratorFramework client = curator().build()) {
+            client.start();
+            LeaderElection.builder(client, "/billing");
+            LeaderElection.builder(client.usingNamespace("shop"), "/shop/billing");
+            LeaderElection.builder(client.usingNamespace("staging"), "/billing");
+        } finally {
+            logger.detachAppender(log);
+        }
+        assertThat(log.list).singleElement().asString().contains("/staging/billing");
+    }
+
+    @Test
+    void shouldUseTheServerOfAClientWhoseAddressesTheTrackerHasReplaced() throws Exception {
+        try (CuratorFramework client = curator().build()) {
+            client.start();
+            assertThat(client.blockUntilConnected(30, TimeUnit.SECONDS)).isTrue();
+            String handle = client.getZookeeperClient().getZooKeeper().toString();
+
+            assertThat(CuratorSettings.withServerOf(handle, "zoo1:2181,zoo2:2181/shop"))
+                    .endsWith(server.connectString().replaceFirst(".*:", ":") + ",zoo1:2181,zoo2:2181/shop");
+            assertThat(CuratorSettings.withServerOf(handle, server.connectString()))
+                    .isEqualTo(server.connectString());
+        }
+    }
+
+    @Test
+    void shouldNameTheTrackerIfTheServersOfAClientDoNotAnswer() throws Exception {
+        try (CuratorFramework client =
+                curator().connectString("127.0.0.1:" + FreePort.next()).build()) {
+            client.start();
+            try (var store = ZooKeeperConfigurationStore.builder(client).build()) {
+                AtomicReference<String> detail = new AtomicReference<>("");
+                store.watchReachability(now -> detail.set(now.detail()));
+
+                Await.until("the remedy is named", () -> detail.get().contains("ensembleTracker(false)"));
+            }
         }
     }
 

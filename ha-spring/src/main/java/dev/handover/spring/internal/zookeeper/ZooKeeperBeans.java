@@ -95,7 +95,7 @@ final class ZooKeeperBeans {
             if (zookeeper.ssl().bundle() != null) {
                 builder.tls(bundle.getObject().tls());
             }
-            return checked("handover.zookeeper.connect-string", builder::build);
+            return ZooKeeperSource.claimed(checked("handover.zookeeper.connect-string", builder::build));
         };
     }
 
@@ -127,6 +127,7 @@ final class ZooKeeperBeans {
         LeaderElection.Builder builder = checked(
                 "handover.election.path",
                 () -> LeaderElection.builder(source.connectString(), String.valueOf(settings.path())));
+        source.checkElection(String.valueOf(settings.path()));
         boolean observes = properties.archive().rehearse() || elections.declinesInZooKeeper(); // would run no job
         builder.observer(observes).eligible(colour.stream().noneMatch(InstanceColour::isUsed));
         InetSocketAddress address = observes ? null : embeddedSettings.fastTakeOverAddress();

@@ -3,17 +3,21 @@ package dev.handover.spring.internal.zookeeper;
 import dev.handover.election.zookeeper.CuratorSettings;
 import dev.handover.election.zookeeper.ZooKeeperAccess;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
+import dev.handover.logging.Loggers;
 import dev.handover.spring.internal.properties.HandoverProperties;
 import dev.handover.spring.internal.properties.InvalidPropertyException;
 import dev.handover.spring.internal.properties.PropertyNames;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.springframework.beans.factory.ObjectProvider;
 
 /** Finds ZooKeeper's servers and credentials. The application's Curator client counts if nothing else names servers. */
 final class ZooKeeperSource {
+    private static final Logger LOG = Loggers.of(ZooKeeperSource.class);
     private static final String KEY = "handover.zookeeper.connect-string";
 
     private final HandoverProperties.Zookeeper properties;
@@ -48,6 +52,30 @@ final class ZooKeeperSource {
     ZooKeeperConfigurationStore.Builder newStore() {
         ZooKeeperConfigurationStore.Builder builder = ZooKeeperConfigurationStore.builder(connectString);
         return client == null ? builder : builder.clientNamespace(client.getNamespace());
+    }
+
+    /** Warns if the client's namespace does not separate the election of this path. */
+    void checkElection(String path) {
+        if (client != null) {
+            CuratorSettings.warnOfElection(client.getNamespace(), path);
+        }
+    }
+
+    /**
+     * Returns the store, or closes it and fails if its cluster belongs to another namespace. Waits for ZooKeeper's
+     * answer. Without one, the replicas are checked when they start.
+     */
+    static ZooKeeperConfigurationStore claimed(ZooKeeperConfigurationStore store) {
+        try {
+            String refusal = store.claimNamespace().join();
+            if (!refusal.isEmpty()) {
+                store.close();
+                throw new InvalidPropertyException("handover.cluster", new IllegalArgumentException(refusal));
+            }
+        } catch (CompletionException e) {
+            LOG.debug("the Curator namespace is checked when the first group starts", e);
+        }
+        return store;
     }
 
     String connectString() {
