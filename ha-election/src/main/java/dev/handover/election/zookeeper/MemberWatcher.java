@@ -1,10 +1,12 @@
 package dev.handover.election.zookeeper;
 
+import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.coordination.Member;
 import dev.handover.logging.Loggers;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,6 +21,9 @@ import org.slf4j.Logger;
 /**
  * Notifies a listener of the members. Any event, of the list or of one member, causes the whole list to be read again,
  * one read at a time. There are few members, and they change rarely.
+ *
+ * <p>An outage of ZooKeeper can end all sessions, and their clients return one by one. So after each new connection,
+ * the members that were listed stay for one session time-out (D13).
  */
 final class MemberWatcher implements Watcher, Registration {
     private static final Logger LOG = Loggers.of(MemberWatcher.class);
@@ -35,6 +40,11 @@ final class MemberWatcher implements Watcher, Registration {
     private boolean dirty;
     private long readings;
     private @Nullable List<Member> told;
+    /** The connection of the last read. */
+    private long connection;
+    /** When the members that are missing since that connection began no longer count as returning. */
+    private long returnNanos = System.nanoTime();
+
     private volatile boolean closed;
 
     MemberWatcher(ZooKeeperSession session, Paths paths, Consumer<List<Member>> listener) {
@@ -75,7 +85,8 @@ final class MemberWatcher implements Watcher, Registration {
         session.submit(new Read()).whenComplete(this::readingOver);
     }
 
-    private void readingOver(@Nullable List<Member> members, @Nullable Throwable failure) {
+    private void readingOver(@Nullable List<Member> found, @Nullable Throwable failure) {
+        List<Member> members;
         boolean again;
         boolean tell;
         long order;
@@ -83,6 +94,7 @@ final class MemberWatcher implements Watcher, Registration {
             reading = false;
             again = dirty || failure != null;
             order = ++readings;
+            members = found == null ? null : withReturning(found);
             tell = members != null && !members.equals(told);
             if (tell) {
                 told = members;
@@ -94,6 +106,23 @@ final class MemberWatcher implements Watcher, Registration {
         if (again) {
             session.later(failure == null ? 0 : RETRY_MILLIS, this::read);
         }
+    }
+
+    private List<Member> withReturning(List<Member> found) {
+        List<Member> before = told;
+        long present = session.connections();
+        if (before != null && connection != present) {
+            returnNanos = System.nanoTime() + session.sessionTimeout().toNanos();
+            session.later(session.sessionTimeout().toMillis(), this::read);
+        }
+        connection = present;
+        if (before == null || System.nanoTime() - returnNanos >= 0) {
+            return found;
+        }
+        Map<NodeId, Member> all = new TreeMap<>();
+        before.forEach(member -> all.put(member.node(), member));
+        found.forEach(member -> all.put(member.node(), member));
+        return List.copyOf(all.values());
     }
 
     /** One read of all members. */

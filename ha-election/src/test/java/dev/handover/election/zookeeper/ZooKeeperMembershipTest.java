@@ -78,6 +78,30 @@ class ZooKeeperMembershipTest {
     }
 
     @Test
+    void shouldKeepMembersForASessionTimeoutAfterItsOwnOutage() throws Exception {
+        ZooKeeperConfigurationStore late = open();
+        Await.get(late.membership().announce(member("a", 7101)));
+        String address = server.connectString();
+        try (TcpProxy proxy = new TcpProxy(Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)));
+                var watching = ZooKeeperConfigurationStore.builder(proxy.connectString())
+                        .sessionTimeout(Duration.ofSeconds(2))
+                        .build()) {
+            List<List<Member>> later = new CopyOnWriteArrayList<>();
+            watching.membership().watch(later::add);
+            Await.until("a is there", () -> !later.isEmpty());
+
+            proxy.refuse(true);
+            proxy.cut();
+            late.close();
+            Await.get(open().membership().announce(member("b", 7102)));
+            proxy.refuse(false);
+
+            Await.until("a has not returned", () -> last(later).equals(List.of(member("b", 7102))));
+            assertThat(later).contains(List.of(member("a", 7101), member("b", 7102)));
+        }
+    }
+
+    @Test
     void shouldTakeOverWhatItsFormerProcessHasLeft() throws Exception {
         AtomicReference<List<Member>> seen = new AtomicReference<>();
         open().membership().watch(seen::set);

@@ -111,7 +111,7 @@ final class SharedClient {
 
     /**
      * Completes when this instance is in sync, or fails after a minute. It waits longer for a restart with a long store
-     * lease: an application that fails to start would begin the wait again with each process.
+     * lease: an application that fails to start would need several processes for that wait.
      */
     CompletableFuture<GroupStatus> ready() {
         return log.awaitReady(TIMEOUT).exceptionallyCompose(failure -> {

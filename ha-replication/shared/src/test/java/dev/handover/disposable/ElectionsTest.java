@@ -86,6 +86,91 @@ class ElectionsTest {
 
     @ParameterizedTest
     @EnumSource
+    void shouldContinueTheWaitOfInstancesThatWereKilledDuringIt(Kind kind) {
+        begin(kind);
+        List<Instance> old = fleet.start(2);
+        for (Instance one : old) {
+            fleet.database.cut(one.process);
+            for (int later = 2; later < 9; later++) {
+                fleet.network.cutOneWay(one.host, "pod-" + later);
+                fleet.network.cutOneWay("pod-" + later, one.host);
+            }
+        }
+
+        crashTwice();
+        assertThat(fleet.working()).isEmpty();
+        fleet.start();
+
+        fleet.leaderWithin(12);
+    }
+
+    @Test
+    void shouldContinueThatWaitWithVoters() {
+        begin(Kind.OTHER_STORE_WITH_DISKS);
+        fleet.voters = "pod-0=pod-0:7101,pod-1=pod-1:7101,pod-2=pod-2:7101";
+        Stream.generate(fleet::start).limit(3).forEach(voter -> fleet.pass(1));
+        List<Instance> old = fleet.start(2);
+        fleet.pass(2);
+        old.forEach(Instance::kill);
+
+        crashTwice();
+        fleet.start();
+
+        fleet.leaderWithin(12);
+    }
+
+    /** Runs three instances for 16 s, and then three others. None of them may lead. */
+    private void crashTwice() {
+        for (int life = 0; life < 2; life++) {
+            List<Instance> waiters = Stream.generate(fleet::start).limit(3).toList();
+            fleet.pass(16);
+            assertThat(waiters).allMatch(one -> one.working == null);
+            waiters.forEach(Instance::kill);
+        }
+    }
+
+    @Test
+    void shouldKeepARunWhoseInstanceRegistersLastAfterAnOutageOfTheStore() {
+        begin(Kind.OTHER_STORE);
+        Instance leader = fleet.start(3).get(0);
+        Leadership.Leading run = leader.working;
+        fleet.database.stop();
+        fleet.pass(20);
+
+        Runnable registration = fleet.unlist(leader);
+        fleet.database.start();
+        fleet.pass(8);
+        registration.run();
+        fleet.pass(15);
+
+        assertThat(leader.working).isSameAs(run);
+    }
+
+    @Test
+    void shouldLetMembersObjectAfterAnOutageThatHasCoveredTheWait() {
+        begin(Kind.DATABASE);
+        List<Instance> old = fleet.start(2);
+        for (Instance one : old) {
+            fleet.database.cut(one.process);
+            fleet.network.cutOneWay(one.host, "pod-2");
+            fleet.network.cutOneWay("pod-2", one.host);
+        }
+        Instance waiter = fleet.start();
+        fleet.pass(5);
+        fleet.database.stop();
+        fleet.pass(40);
+
+        fleet.database.start();
+        fleet.pass(3);
+        old.forEach(one -> fleet.database.mend(one.process));
+        fleet.pass(15);
+
+        assertThat(waiter.working).isNull();
+        assertThat(fleet.working()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void shouldTakeBackAnInstanceThatHasMoreBarriersThanItsSuccessor(Kind kind) {
         begin(kind);
         List<Instance> first = fleet.start(3);

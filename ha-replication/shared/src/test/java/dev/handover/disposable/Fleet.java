@@ -4,8 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Registration;
 import dev.handover.Role;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.coordination.DuplicateCheck;
+import dev.handover.coordination.Member;
+import dev.handover.coordination.Membership;
 import dev.handover.internal.Environment;
 import dev.handover.leadership.Leadership;
 import dev.handover.replication.GroupStatus;
@@ -21,7 +25,9 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -54,6 +60,11 @@ final class Fleet implements AutoCloseable {
     final List<Instance> all = new ArrayList<>();
     Consumer<HaNode.Builder> settings = builder -> {};
 
+    /** The voters of instances with disks, which replace the database and run no job. Null without voters. */
+    String voters;
+
+    private final Set<NodeId> unlisted = new HashSet<>();
+    private final List<Runnable> listings = new ArrayList<>();
     private final Kind kind;
     private long highestToken;
     private Instance lastLeader;
@@ -164,8 +175,12 @@ final class Fleet implements AutoCloseable {
                     ? HaNode.builder().temporaryDirectory(instance.root)
                     : HaNode.builder(NodeId.of(instance.host)).dataDirectory(instance.root);
             DatabaseStore store = new DatabaseStore(database.dataSource(instance.process), "shop");
-            builder.configurationStore(kind.isDatabase ? store : disguised(store, isUnleased))
-                    .cluster("shop")
+            if (voters == null) {
+                builder.configurationStore(kind.isDatabase ? store : disguised(store, isUnleased));
+            } else {
+                builder.voters(voters);
+            }
+            builder.cluster("shop")
                     .storage(new StorageOptions(64 << 10, 0))
                     .transport(network.transport(instance.process, instance.host, 7101));
             if (isUnleased) {
@@ -173,23 +188,66 @@ final class Fleet implements AutoCloseable {
             }
             settings.accept(builder);
             instance.node = builder.start();
-            instance.node.leadership(JOB).runWhileLeading(instance::work);
+            if (voters == null || !voters.contains(instance.host + "=")) {
+                instance.node.leadership(JOB).runWhileLeading(instance::work);
+            }
         });
         return instance;
     }
 
-    private static ConfigurationStore disguised(DatabaseStore store, boolean lacksRecords) {
+    private ConfigurationStore disguised(DatabaseStore store, boolean lacksRecords) {
         return (ConfigurationStore) Proxy.newProxyInstance(
                 Fleet.class.getClassLoader(),
                 new Class<?>[] {ConfigurationStore.class, Environment.Holder.class},
                 (proxy, method, arguments) -> {
                     if (method.getName().equals("forNode")) {
                         return proxy;
+                    } else if (method.getName().equals("membership")) {
+                        return withoutUnlisted(store.membership());
                     } else if (method.getName().equals("records") && lacksRecords) {
                         throw new UnsupportedOperationException("no records");
                     }
                     return method.invoke(store, arguments);
                 });
+    }
+
+    private Membership withoutUnlisted(Membership real) {
+        return new Membership() {
+            @Override
+            public CompletableFuture<Void> announce(Member self) {
+                return real.announce(self);
+            }
+
+            @Override
+            public CompletableFuture<Void> announce(Member self, DuplicateCheck check) {
+                return real.announce(self, check);
+            }
+
+            @Override
+            public Registration watch(Consumer<List<Member>> listener) {
+                SimulatedProcess process = simulator.currentProcess();
+                List<Member> last = new ArrayList<>();
+                Runnable listing = () -> listener.accept(last.stream()
+                        .filter(one -> !unlisted.contains(one.node()))
+                        .toList());
+                listings.add(() -> process.timers().execute(listing));
+                return real.watch(members -> {
+                    last.clear();
+                    last.addAll(members);
+                    listing.run();
+                });
+            }
+        };
+    }
+
+    /** Removes an instance from the members of another store than the database, as the end of a session does. */
+    Runnable unlist(Instance instance) {
+        unlisted.add(instance.node.id());
+        listings.forEach(Runnable::run);
+        return () -> {
+            unlisted.remove(instance.node.id());
+            listings.forEach(Runnable::run);
+        };
     }
 
     /** Starts instances one after another, each until it is in sync. */

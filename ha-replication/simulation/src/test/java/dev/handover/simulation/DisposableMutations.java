@@ -18,7 +18,7 @@ final class DisposableMutations {
                     "d2-no-notice",
                     KilledMembers.class,
                     "RestartRules",
-                    "group.withNotice(group.number() + 1, new Notice(0, null))",
+                    "group.withNotice(number, new Notice(0, null))",
                     "null"),
             NodeMutation.of(
                     "d3-no-objection",
@@ -87,6 +87,19 @@ final class DisposableMutations {
                             "|| !isAllStored(stored)",
                             "")
                     .and("MinorityStepDown", "longWaitNanos(now) / 2", "Long.MAX_VALUE"),
+            NodeMutation.of("d12-wait-begins-again", CrashLoop.class, "DisposableExtension", "waits.advance();", ""),
+            NodeMutation.of(
+                    "d12-parallel-waits-add-up",
+                    CrashLoop.class,
+                    "WaitRecord",
+                    "next.merge(id, age, Math::max)",
+                    "next.merge(id, age, (stored, own) -> stored + 2_000_000_000L)"),
+            NodeMutation.of(
+                    "d12-age-of-another-notice",
+                    CrashLoop.class,
+                    "NoticeWaits",
+                    "stored.nonce().getLeastSignificantBits(), number);",
+                    "stored.lineage().getLeastSignificantBits(), 0);"),
             NodeMutation.of(
                     "l1-commit-without-database",
                     LoneInstance.class,
@@ -174,7 +187,11 @@ final class DisposableMutations {
                     "host.restartDelay()",
                     "Duration.ZERO"),
             NodeMutation.of(
-                    "join-begins-wait-again", ImpatientCallers.class, "DisposableExtension", "restart.leaves();", ""),
+                    "join-begins-wait-again",
+                    ImpatientCallers.class,
+                    "DisposableExtension",
+                    "waits.left(replica.group());",
+                    "waits.rolledBack();"),
             NodeMutation.of(
                     "join-finds-failed-log",
                     ImpatientCallers.class,

@@ -33,7 +33,7 @@ final class Procedures {
             RollingReplacement::new,
             Scaling::new,
             KilledMembers::new,
-            KilledMembers::new,
+            CrashLoop::new,
             CutOffInstances::new,
             CutOffInstances::new,
             DatabaseOutage::new,

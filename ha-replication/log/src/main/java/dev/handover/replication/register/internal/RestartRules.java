@@ -64,9 +64,10 @@ public final class RestartRules {
             return stored != null && stored.configuration().isInSync(replica);
         }
 
-        /** D4: returns whether both have the same notice or closed state, the same lease and the same version. */
+        /** D4: returns whether both are one register, with the same notice or closed state, lease and version. */
         public boolean isSameWait(State other) {
             return group.number() == other.group.number()
+                    && group.createdMillis() == other.group.createdMillis()
                     && (group.notice() == null) == (other.group.notice() == null)
                     && group.closedIndex() == other.group.closedIndex()
                     && group.leaseNanos() == other.group.leaseNanos()
@@ -101,10 +102,14 @@ public final class RestartRules {
         };
     }
 
-    /** D2: returns the change that stores a notice, unless the register differs from what the node has seen. */
-    public static RegisterChange<Boolean> notice(State seen) {
+    /**
+     * D2: returns the change that stores a notice, unless the register differs from what the node has seen.
+     *
+     * @param number a random number, because a stored age (D12) may outlast a rollback of the register
+     */
+    public static RegisterChange<Boolean> notice(State seen, long number) {
         return change((now, group) -> now.isSameWait(seen) && group.notice() == null && !group.isClosed()
-                ? group.withNotice(group.number() + 1, new Notice(0, null)) // D2: a new number
+                ? group.withNotice(number, new Notice(0, null)) // D2: a new number
                 : null);
     }
 

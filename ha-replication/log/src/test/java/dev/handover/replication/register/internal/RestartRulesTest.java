@@ -33,6 +33,7 @@ class RestartRulesTest {
     private static final ReplicaId LONG = new ReplicaId(NodeId.of("n".repeat(64)), new UUID(0, 3));
 
     private Register register = Register.NONE;
+    private long notices;
 
     private static Configuration led(UUID lineage, long epoch, ReplicaId leader) {
         return new Configuration(lineage, epoch, leader, List.of(leader), 1, 1, new UUID(9, epoch), "test");
@@ -66,7 +67,7 @@ class RestartRulesTest {
 
     @Test
     void shouldBeginOnlyOnceWithTheNoticeThatWasSeen() {
-        assertTrue(apply(RestartRules.notice(state())));
+        assertTrue(apply(RestartRules.notice(state(), ++notices)));
         State seen = state();
 
         assertTrue(begin(seen, 2));
@@ -78,7 +79,7 @@ class RestartRulesTest {
 
     @Test
     void shouldNotBeginWithAnotherNoticeThanTheOneThatAMemberRemoved() {
-        RegisterChange<Boolean> notice = RestartRules.notice(state());
+        RegisterChange<Boolean> notice = RestartRules.notice(state(), ++notices);
         apply(notice);
         State seen = state();
         assertFalse(apply(RestartRules.object(B)));
@@ -86,14 +87,14 @@ class RestartRulesTest {
         assertFalse(begin(seen, 2));
 
         assertFalse(apply(notice));
-        assertTrue(apply(RestartRules.notice(state())));
+        assertTrue(apply(RestartRules.notice(state(), ++notices)));
 
         assertFalse(begin(seen, 2));
     }
 
     @Test
     void shouldNotBeginAfterTheConfigurationOrTheLeaseHasChanged() {
-        apply(RestartRules.notice(state()));
+        apply(RestartRules.notice(state(), ++notices));
         State seen = state();
         apply(GroupRecord.compareAndSet(0, led(OLD, 2, A)));
         assertNotNull(state().group().notice());
@@ -139,7 +140,7 @@ class RestartRulesTest {
 
     @Test
     void shouldKeepTheMostRecentClaimWhileItsNodeIsAnnounced() {
-        apply(RestartRules.notice(state()));
+        apply(RestartRules.notice(state(), ++notices));
         State seen = state();
         Claim recent = new Claim(LONG, 1, false, 9, 9);
         Claim older = new Claim(B, 1, false, 8, 12);
@@ -154,9 +155,9 @@ class RestartRulesTest {
 
     @Test
     void shouldReadWhatItWroteAndRefuseDamageWithItsOwnException() {
-        apply(RestartRules.notice(state()));
+        apply(RestartRules.notice(state(), ++notices));
         begin(state(), 2);
-        apply(RestartRules.notice(state()));
+        apply(RestartRules.notice(state(), ++notices));
         apply(RestartRules.claim(new Claim(LONG, 2, true, 8, 9), Set.of()));
         byte[] whole = register.content();
         assertArrayEquals(whole, state().group().toBytes());

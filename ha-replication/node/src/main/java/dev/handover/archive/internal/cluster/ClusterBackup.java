@@ -25,8 +25,9 @@ import java.util.regex.Pattern;
  */
 public record ClusterBackup(ClusterHistory history, Instant at, SortedMap<String, Value> records) {
     /** Positions of replicas, reports of nodes, requests that wait for an answer, leases and credentials. */
-    private static final Pattern OF_PROCESSES = Pattern.compile("(committed:|stopped:|clock-|profile-|recover:|site:"
-            + "|blue-green-request:|blue-green:[^:]+:).*|commit-question|elections|secret|curator-namespace|recovered");
+    private static final Pattern OF_PROCESSES = Pattern.compile(
+            "(committed:|stopped:|clock-|profile-|recover:|site:"
+                    + "|blue-green-request:|blue-green:[^:]+:).*|commit-question|elections|restart-waits|secret|curator-namespace|recovered");
 
     /**
      * The value of a record.

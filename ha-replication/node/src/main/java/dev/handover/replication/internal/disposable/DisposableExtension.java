@@ -27,6 +27,7 @@ import dev.handover.replication.register.GroupRecord;
 import dev.handover.replication.register.Register;
 import dev.handover.replication.register.internal.OtherKindException;
 import dev.handover.replication.register.internal.PolledRegisters;
+import dev.handover.replication.register.internal.RecordRegisters;
 import dev.handover.replication.register.internal.RestartRules.State;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -74,6 +75,7 @@ public final class DisposableExtension implements NodeExtension {
 
     private final ExecutorService workers;
     private final NetworkParts parts;
+    private final NoticeWaits waits;
     private final EarlyNotices earlyNotices;
     private final Map<GroupId, OfGroup> groups = new ConcurrentSkipListMap<>();
     private final Map<GroupId, CompletableFuture<Boolean>> lastLogs = new ConcurrentHashMap<>();
@@ -95,7 +97,8 @@ public final class DisposableExtension implements NodeExtension {
         this.archive = archive;
         this.home = home;
         environment = node.environment();
-        earlyNotices = new EarlyNotices(node, registers);
+        waits = new NoticeWaits(environment, RecordRegisters.of(environment, node.configurationStore()));
+        earlyNotices = new EarlyNotices(node, registers, waits);
         workers = environment.newPool("handover-" + node.self() + "-restart", WORKERS, Duration.ofSeconds(5));
         parts = new NetworkParts(node, workers);
     }
@@ -126,6 +129,7 @@ public final class DisposableExtension implements NodeExtension {
             isCutOff |= home != null && group.stepDown.isCutOff();
         }
         parts.report(isCutOff);
+        waits.advance();
     }
 
     private void warnIfTableIsReplaced() {
@@ -144,7 +148,7 @@ public final class DisposableExtension implements NodeExtension {
     }
 
     private void rolledBack() {
-        earlyNotices.rolledBack();
+        waits.rolledBack();
         for (OfGroup group : groups.values()) {
             group.restart.rolledBack();
             group.lease.rolledBack();
@@ -321,7 +325,7 @@ public final class DisposableExtension implements NodeExtension {
                     register,
                     stepDown,
                     replica.guarantees().durability().loneLeaseNanos());
-            restart = new GroupRestart(replica, register, attempt, workers, earlyNotices);
+            restart = new GroupRestart(replica, register, attempt, workers, earlyNotices, waits);
         }
 
         @Override
@@ -396,7 +400,7 @@ public final class DisposableExtension implements NodeExtension {
 
         @Override
         public void leaves() {
-            restart.leaves();
+            waits.left(replica.group());
             groups.remove(replica.group(), this);
             Registration registration = observed;
             if (registration != null) {

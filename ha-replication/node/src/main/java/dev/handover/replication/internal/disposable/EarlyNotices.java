@@ -10,11 +10,8 @@ import dev.handover.replication.register.Register;
 import dev.handover.replication.register.internal.PolledRegisters;
 import dev.handover.replication.register.internal.RestartRules;
 import dev.handover.replication.register.internal.RestartRules.State;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -24,15 +21,13 @@ import org.slf4j.Logger;
 final class EarlyNotices {
     private static final Logger LOG = Loggers.of(EarlyNotices.class);
 
-    /** A register with a notice, and when this process learned of it. */
-    record Learned(State state, long nanos) {}
-
     private final NodeRuntime node;
     private final PolledRegisters registers;
     private final AtomicBoolean begun = new AtomicBoolean();
-    private final Map<GroupId, Learned> learned = new ConcurrentHashMap<>();
+    private final NoticeWaits waits;
 
-    EarlyNotices(NodeRuntime node, PolledRegisters registers) {
+    EarlyNotices(NodeRuntime node, PolledRegisters registers, NoticeWaits waits) {
+        this.waits = waits;
         this.node = node;
         this.registers = registers;
     }
@@ -60,8 +55,8 @@ final class EarlyNotices {
                 .thenCompose(found -> withNotice(name, found))
                 .thenAccept(found -> {
                     State now = State.of(found);
-                    if (now != null && now.group().notice() != null) {
-                        learned.put(group, new Learned(now, node.environment().nanoTime()));
+                    if (now != null && now.group().notice() != null && node.replica(group) == null) {
+                        waits.read(group, now);
                     }
                 })
                 .whenComplete((done, failure) -> {
@@ -78,22 +73,11 @@ final class EarlyNotices {
                         || stored == null
                         || stored.inSync().stream().map(ReplicaId::node).anyMatch(node.connected()::contains)
                 ? CompletableFuture.completedFuture(found)
-                : registers.change(name, RestartRules.notice(now)).thenCompose(changed -> registers.read(name));
-    }
-
-    /** Remembers the notice of a group that this node leaves. */
-    void keep(GroupId group, Learned notice) {
-        learned.put(group, notice);
-    }
-
-    /** Forgets all notices, because the database has lost changes. */
-    void rolledBack() {
-        learned.clear();
-    }
-
-    /** Returns the notice that is known for a group which is being joined; null if there is none. */
-    @Nullable
-    Learned take(GroupId group) {
-        return learned.remove(group);
+                : registers
+                        .change(
+                                name,
+                                RestartRules.notice(
+                                        now, node.environment().random().nextLong()))
+                        .thenCompose(changed -> registers.read(name));
     }
 }

@@ -6,10 +6,12 @@ import dev.handover.ReplicaId;
 import dev.handover.coordination.Member;
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.disposable.NoticeWaits.Wait;
 import dev.handover.replication.internal.disposable.Restarter.Begins;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.settings.Topology;
 import dev.handover.replication.internal.values.Standing;
+import dev.handover.replication.internal.values.StoreContact;
 import dev.handover.replication.register.internal.DisposableGroup.Claim;
 import dev.handover.replication.register.internal.DisposableGroup.Notice;
 import dev.handover.replication.register.internal.RegisterGroups;
@@ -18,6 +20,7 @@ import dev.handover.replication.register.internal.RestartRules.State;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -59,11 +62,14 @@ final class GroupRestart {
     private final Restarter attempt;
     private final Executor worker;
     private final EarlyNotices otherGroups;
+    private final NoticeWaits waits;
 
     // Guarded by this.
     private @Nullable State state;
-    /** When this process learned of the present notice, with the present version. */
-    private long learnedNanos;
+    /** That of the present notice, with the present version. Null before the first read. */
+    private @Nullable Wait wait;
+
+    private final StoreContact contact = new StoreContact();
 
     private Instant leaderlessSince;
     private long ledNanos;
@@ -79,7 +85,13 @@ final class GroupRestart {
     private String problem = "";
 
     GroupRestart(
-            Replica replica, GroupRegister register, Restarter attempt, Executor worker, EarlyNotices otherGroups) {
+            Replica replica,
+            GroupRegister register,
+            Restarter attempt,
+            Executor worker,
+            EarlyNotices otherGroups,
+            NoticeWaits waits) {
+        this.waits = waits;
         this.otherGroups = otherGroups;
         this.replica = replica;
         this.register = register;
@@ -90,25 +102,21 @@ final class GroupRestart {
         ledNanos = environment.nanoTime();
         nextNoticeNanos = ledNanos;
         nextAttemptNanos = ledNanos;
-        EarlyNotices.Learned early = otherGroups.take(replica.group());
-        if (early != null) {
-            state = early.state();
-            learnedNanos = early.nanos();
-        }
     }
 
     /** Takes the result of a read; null if the register is empty. */
     synchronized void read(@Nullable State now) {
         State before = state;
         state = now;
+        wait = waits.read(replica.group(), now);
+        contact.answered(environment.nanoTime());
         if (now != null && (before == null || !now.isSameWait(before))) {
-            learnedNanos = environment.nanoTime(); // D4: counted from the answer
             prepared = false;
             isUnmarked = false;
             problem = "";
             if (before != null && before.group().notice() != null && now.group().notice() == null) {
                 // A member lives, and needs reads without a notice for its lease.
-                nextNoticeNanos = learnedNanos
+                nextNoticeNanos = environment.nanoTime()
                         + (attempt.mayBeMarked(now)
                                 ? replica.guarantees().durability().loneLeaseNanos()
                                 : now.group().leaseNanos() / 3);
@@ -148,7 +156,8 @@ final class GroupRestart {
             work(now, Begins.ALWAYS, nanos);
         } else if (!isLed && replica.guarantees().isReplaceable(known) && isNoticeDue(now, known, nanos)) {
             nextNoticeNanos = nanos + RETRY_NANOS;
-            register.offer(RestartRules.notice(now)); // D2: a notice prevents further store leases
+            // D2: a notice prevents further store leases
+            register.offer(RestartRules.notice(now, environment.random().nextLong()));
         }
     }
 
@@ -172,13 +181,6 @@ final class GroupRestart {
     /** D4: a restored notice may have been removed in the changes that are lost, so the wait begins again. */
     synchronized void rolledBack() {
         state = null;
-    }
-
-    /** Keeps the time that was waited, in case the application joins the group again. */
-    synchronized void leaves() {
-        if (state != null && state.group().notice() != null) {
-            otherGroups.keep(replica.group(), new EarlyNotices.Learned(state, learnedNanos));
-        }
     }
 
     /** Returns by how much the wait of D4 is longer than with the default lease; zero if there is no such wait. */
@@ -244,7 +246,7 @@ final class GroupRestart {
         if (hasState && !working && nanos - nextAttemptNanos >= 0 && RestartRules.replaces(own, notice, announced)) {
             register.offer(RestartRules.claim(own, announced));
         }
-        long waited = nanos - learnedNanos;
+        long waited = nanos - presentWait().learnedNanos;
         boolean isLone = attempt.mayBeMarked(now);
         boolean lasts = waited >= (isLone ? LONE_LASTING_NANOS : LASTING_NANOS);
         if (!logged && lasts) {
@@ -257,15 +259,19 @@ final class GroupRestart {
         boolean defers = !NetworkParts.largerThanThatOf(replica).isEmpty(); // D11: the larger part goes first
         long turnNanos = defers && !hasState ? 2 * CLAIM_NANOS : isFirst ? 0 : CLAIM_NANOS;
         long loneTurnNanos = defers ? CLAIM_NANOS : isFirst ? 0 : LONE_CLAIM_NANOS;
-        // D4: every store lease of the old history has ended
-        if (waited >= waitNanos(now) + turnNanos) {
+        // D4: every store lease of the old history has ended. D13: its members have had the time to object
+        if (presentWait().leftNanos(waitNanos(now), nanos) + turnNanos <= 0 && contact.isSteady(nanos)) {
             work(now, Begins.ALWAYS, nanos);
-        } else if (isLone && waited >= loneWaitNanos(now) + loneTurnNanos) {
+        } else if (isLone && presentWait().leftNanos(loneWaitNanos(now), nanos) + loneTurnNanos <= 0) {
             // L4: the short lease has ended
             work(now, Begins.IF_MARKED, nanos);
         } else if (isFirst && !prepared && lasts) {
             work(now, Begins.NOT_YET, nanos);
         }
+    }
+
+    private Wait presentWait() {
+        return Objects.requireNonNull(wait, "wait");
     }
 
     private long loneWaitNanos(State now) {
@@ -344,14 +350,14 @@ final class GroupRestart {
             return "";
         }
         if (attempt.mayBeMarked(now) && !isUnmarked && !RestartAttempt.isRestored(now)) {
-            long left = Math.max(0, loneWaitNanos(now) - (environment.nanoTime() - learnedNanos));
+            long left = Math.max(0, presentWait().leftNanos(loneWaitNanos(now), environment.nanoTime()));
             Configuration stored = now.configuration();
             boolean hasPartners = stored != null && stored.inSync().size() > 1;
             return (hasPartners ? "No in-sync replica answers" : "The only in-sync replica does not answer")
                     + ". The group continues by itself" + from("the database") + " in about "
                     + (TimeUnit.NANOSECONDS.toSeconds(left) + 1) + " s";
         }
-        long left = Math.max(0, waitNanos(now) - (environment.nanoTime() - learnedNanos));
+        long left = Math.max(0, presentWait().leftNanos(waitNanos(now), environment.nanoTime()));
         return (now.group().isFrozen()
                         ? (replica.guarantees().hasState() ? "The database" : "The configuration store")
                                 + " has lost changes of the group's configuration"

@@ -73,10 +73,11 @@ record ElectionView(Entry entry, @Nullable VersionedConfiguration stored, long c
         }
         byte[] plain = stored == null ? new byte[0] : new GroupRecord(stored, Map.of()).toBytes();
         Notice notice = entry.notice() == 0 ? null : new Notice(entry.lostEpoch(), null);
-        long number = notice == null ? entry.stamp() : entry.notice() + connection;
+        long number = notice == null ? entry.stamp() : entry.notice();
+        long created = notice == null ? 0 : connection; // E4: on a new connection, it counts as another register
         return Register.of(
                 version(),
-                new DisposableGroup(plain, entry.leaseNanos(), 0, number, notice, isClosed() ? 1 : 0, null, null)
+                new DisposableGroup(plain, entry.leaseNanos(), created, number, notice, isClosed() ? 1 : 0, null, null)
                         .toBytes());
     }
 
@@ -99,7 +100,7 @@ record ElectionView(Entry entry, @Nullable VersionedConfiguration stored, long c
             if (entry.notice() == 0 && (ended == null || !ElectionIds.isLeased(ended))) {
                 return null; // E2: that leader may serve for ever
             }
-            boolean isSame = entry.notice() != 0 && group.number() == entry.notice() + connection;
+            boolean isSame = entry.notice() != 0 && group.number() == entry.notice();
             long number = isSame ? entry.notice() : random.getLeastSignificantBits();
             return new Steps(
                     new Entry(

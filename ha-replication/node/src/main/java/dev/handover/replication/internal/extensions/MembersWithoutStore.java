@@ -9,6 +9,7 @@ import dev.handover.replication.internal.context.GroupExtension;
 import dev.handover.replication.internal.elections.ElectionRegisters;
 import dev.handover.replication.internal.node.NodeExtension;
 import dev.handover.replication.internal.replica.Replica;
+import dev.handover.replication.internal.values.StoreContact;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.register.GroupRecord;
 import dev.handover.replication.register.internal.PolledRegisters;
@@ -50,7 +51,8 @@ public final class MembersWithoutStore implements NodeExtension {
 
         // Used on the store's thread.
         private final Map<NodeId, Long> unlistedSince = new TreeMap<>();
-        private boolean hasReportedAny;
+        private final StoreContact contact = new StoreContact();
+        private Set<NodeId> reported = Set.of();
 
         OfGroup(Replica replica) {
             this.replica = replica;
@@ -62,12 +64,17 @@ public final class MembersWithoutStore implements NodeExtension {
         }
 
         private void read(long begunNanos) {
+            long nanos = replica.environment().nanoTime(); // the read may have waited for the store since its beginning
+            contact.answered(nanos);
             Set<NodeId> unlisted = unlistedMembers();
             unlistedSince.keySet().retainAll(unlisted);
-            unlisted.removeIf(
-                    node -> begunNanos - unlistedSince.computeIfAbsent(node, first -> begunNanos) < UNLISTED_NANOS);
-            if (hasReportedAny || !unlisted.isEmpty()) {
-                hasReportedAny = !unlisted.isEmpty();
+            unlisted.forEach(node -> unlistedSince.putIfAbsent(node, nanos));
+            unlisted.removeIf(node -> begunNanos - unlistedSince.getOrDefault(node, nanos) < UNLISTED_NANOS);
+            if (!contact.isSteady(nanos)) {
+                unlisted.retainAll(reported); // D13: the others may be returning from the same outage
+            }
+            if (!reported.isEmpty() || !unlisted.isEmpty()) {
+                reported = unlisted;
                 replica.post(new Event.WithoutStore(unlisted));
             }
         }

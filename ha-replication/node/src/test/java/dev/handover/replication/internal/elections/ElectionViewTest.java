@@ -79,7 +79,8 @@ class ElectionViewTest {
 
     @Test
     void shouldNeitherNoticeNorReplaceALeaderWithoutALease() {
-        assertThat(steps(view(PLAIN, UNLEASED), RestartRules::notice)).isNull();
+        assertThat(steps(view(PLAIN, UNLEASED), seen -> RestartRules.notice(seen, 8)))
+                .isNull();
         assertThat(begin(view(NOTICED, UNLEASED))).isNull();
     }
 
