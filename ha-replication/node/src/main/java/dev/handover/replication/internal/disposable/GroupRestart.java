@@ -67,7 +67,7 @@ final class GroupRestart {
     // Guarded by this.
     private @Nullable State state;
     /** That of the present notice, with the present version. Null before the first read. */
-    private @Nullable Wait wait;
+    private @Nullable Wait noticeWait;
 
     private final StoreContact contact = new StoreContact();
 
@@ -108,7 +108,7 @@ final class GroupRestart {
     synchronized void read(@Nullable State now) {
         State before = state;
         state = now;
-        wait = waits.read(replica.group(), now);
+        noticeWait = waits.read(replica.group(), now);
         contact.answered(environment.nanoTime());
         if (now != null && (before == null || !now.isSameWait(before))) {
             prepared = false;
@@ -271,7 +271,7 @@ final class GroupRestart {
     }
 
     private Wait presentWait() {
-        return Objects.requireNonNull(wait, "wait");
+        return Objects.requireNonNull(noticeWait, "noticeWait");
     }
 
     private long loneWaitNanos(State now) {
