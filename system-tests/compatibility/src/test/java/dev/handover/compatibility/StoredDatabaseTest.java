@@ -82,8 +82,8 @@ class StoredDatabaseTest {
                 running.add(earlier.call());
             }
             writeAndCheckAll();
-            replaceAll(this::today);
-            replaceAll(earlier);
+            replaceAll(this::today, release);
+            replaceAll(earlier, release);
 
             stop();
             running.add(today());
@@ -117,14 +117,14 @@ class StoredDatabaseTest {
     }
 
     /** Replaces one instance after the other, as a Deployment does. */
-    private void replaceAll(Callable<DatabaseInstance> start) throws Exception {
+    private void replaceAll(Callable<DatabaseInstance> start, Release release) throws Exception {
         for (int i = 0; i < 3; i++) {
             running.add(start.call());
             running.removeFirst().close();
             Await.until("three in sync", () -> running.stream().allMatch(one -> one.inSync() == 3));
             writeAndCheckAll();
-            checkRemovals(running.getFirst(), running.getLast());
-            checkRemovals(running.getLast(), running.getFirst());
+            checkRemovals(running.getFirst(), running.getLast(), release);
+            checkRemovals(running.getLast(), running.getFirst(), release);
         }
     }
 
@@ -158,7 +158,7 @@ class StoredDatabaseTest {
     }
 
     /** Checks that a logout and an eviction on one release reach the other. */
-    private void checkRemovals(DatabaseInstance writer, DatabaseInstance remover) {
+    private void checkRemovals(DatabaseInstance writer, DatabaseInstance remover, Release release) {
         String id = writer.write();
         sessions.add(null);
         remover.logOut(id);
