@@ -21,10 +21,13 @@ final class ReportBoard {
     private final Instance instance;
     private final Runnable changed;
     private final Map<NodeId, Watched> watched = new TreeMap<>();
+    /** When this instance last saw its own report change after a gap. */
+    private long returnedNanos;
 
     ReportBoard(Instance instance, Runnable changed) {
         this.instance = instance;
         this.changed = changed;
+        returnedNanos = instance.now();
     }
 
     private static final class Watched {
@@ -77,6 +80,9 @@ final class ReportBoard {
                     e.getMessage());
         }
         if (!Objects.equals(before, at.report)) {
+            if (node.equals(instance.node().id()) && isOutOfContact()) {
+                returnedNanos = instance.now();
+            }
             at.changedNanos = instance.now();
         }
         changed.run();
@@ -97,11 +103,21 @@ final class ReportBoard {
         return found;
     }
 
-    /** Returns for how long each report has not changed, in nanoseconds. */
+    /** During the bake time, this instance's own report changes all the time, unless the store is away. */
+    private boolean isOutOfContact() {
+        Watched own = watched.get(instance.node().id());
+        return own != null && instance.now() - own.changedNanos > SwitchCore.FRESH.toNanos();
+    }
+
+    /**
+     * Returns for how long each report has not changed, in nanoseconds. An outage that this instance has had, too, only
+     * keeps a report from being fresh.
+     */
     Map<NodeId, Long> ages() {
         long now = instance.now();
         Map<NodeId, Long> ages = new TreeMap<>();
-        watched.forEach((node, entry) -> ages.put(node, now - entry.changedNanos));
+        long most = SwitchCore.FRESH.toNanos() + 1 + (isOutOfContact() ? 0 : now - returnedNanos);
+        watched.forEach((node, entry) -> ages.put(node, Math.min(most, now - entry.changedNanos)));
         return ages;
     }
 

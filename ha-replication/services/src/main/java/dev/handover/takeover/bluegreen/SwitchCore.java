@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SwitchCore {
     /** A commit needs a newer report of every new instance. They report twice a second during the bake time. */
-    private static final Duration FRESH = Duration.ofSeconds(3);
+    static final Duration FRESH = Duration.ofSeconds(3);
     /** An older report causes a roll-back. */
     private static final Duration STALE = Duration.ofSeconds(10);
 

@@ -85,6 +85,21 @@ class WholeInstanceTest {
         assertThat(result(result).outcome()).isEqualTo(SwitchStep.ROLLED_BACK);
     }
 
+    @Test
+    void shouldNotHoldAnOutageOfTheStoreAgainstTheNewVersion() throws Exception {
+        service.colourSettings = settings -> settings.tick(Duration.ofMillis(100));
+        service.startAll("b1", "g1");
+        var switched = service.switchTo("b1", TestService.plan("green").withBakeTime(Duration.ofSeconds(20)));
+        Await.until(
+                "the bake", () -> service.instances.get("b1").blueGreen.status().step() == SwitchStep.BAKE);
+
+        service.store.reachable(false);
+        TestEnvironment.current().sleep(Duration.ofSeconds(15).toNanos());
+        service.store.reachable(true);
+
+        assertThat(TestService.result(switched).reason()).isEqualTo("drained");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"have not reported", "no longer ready"})
     void shouldRollBackWithoutProofThatGreenServes(String why) throws Exception {
