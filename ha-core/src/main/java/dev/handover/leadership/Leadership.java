@@ -39,9 +39,9 @@ public sealed interface Leadership {
         }
 
         /**
-         * Returns whether this candidate leads now. For the group of a log, this may block for up to a second. After the
-         * end of the leadership it stays false. For one run of a job or {@link LeaderTask}, the first false is final,
-         * too. Otherwise it can become true again after an interruption of the connection.
+         * Returns whether this candidate leads now. For the group of a log, this may block for up to a second. After
+         * the end of the leadership it stays false. For one run of a job or {@link LeaderTask}, the first false is
+         * final, too. Otherwise it can become true again after an interruption of the connection.
          */
         public boolean isValid() {
             boolean isValid = validity.getAsBoolean();

@@ -46,8 +46,8 @@ record Release(String name) {
     }
 
     /**
-     * Returns the releases whose nodes this tier runs beside today's. Each costs minutes, so those between the first and
-     * the last one need {@code -Dhandover.test.releases=all}, as at night.
+     * Returns the releases whose nodes this tier runs beside today's. Each costs minutes, so those between the first
+     * and the last one need {@code -Dhandover.test.releases=all}, as at night.
      */
     static List<Release> started() throws IOException {
         if (!Tier.isMatrix()) {

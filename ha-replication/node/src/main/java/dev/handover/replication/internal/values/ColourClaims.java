@@ -82,7 +82,7 @@ public final class ColourClaims {
             }
         }
 
-        /** Returns the runs that have not ended although this colour is no longer live, even if they were interrupted. */
+        /** Returns the runs that go on although this colour is no longer live, including interrupted ones. */
         public List<ColourRuns.Run> finishing() {
             return jobsWait == null
                     ? List.of()

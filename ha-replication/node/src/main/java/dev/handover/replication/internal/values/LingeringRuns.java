@@ -22,8 +22,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells all nodes which runs of jobs <i>linger</i>: their leadership has ended, and they have not returned. An interrupt
- * does not end a call of JDBC, for example. The next leader does not begin such a job.
+ * Tells all nodes which runs of jobs <i>linger</i>: their leadership has ended, and they have not returned. An
+ * interrupt does not end a call of JDBC, for example. The next leader does not begin such a job.
  *
  * <p>A node with lingering runs sends their jobs' ids to its peers several times a second, and an empty list after the
  * last one. The list counts until its sender has ended, or has been silent for as long as a leader may be. It goes
