@@ -271,6 +271,7 @@ class RedundancyTest {
                                 "budget.",
                                 "site.",
                                 "job.",
+                                "guard.",
                                 "switch.live",
                                 "switch.way.back",
                                 "switch.worse",
