@@ -111,6 +111,9 @@ final class ImpatientCallers implements Procedure {
                 return habit == Habit.LEAVES_AND_JOINS ? joinOrLeave(instance) : SharedState.join(instance.node);
             } catch (HandoverException e) {
                 world.note("the join has failed: " + e.getMessage());
+                world.check(
+                        answersLate || habit == Habit.LEAVES_AND_JOINS,
+                        () -> "the join does not outlast the wait for a long lease: " + e.getMessage());
                 if (habit == Habit.EXITS) {
                     world.simulator.world().timers().after(300, TimeUnit.MILLISECONDS, instance.machine::start);
                     instance.process.kill();
