@@ -105,7 +105,7 @@ public final class JobProblems {
                     Words.subject("job", names, "hangs", "hang"),
                     first + hanging + ". No other can begin.",
                     (hangsOn == null ? "" : "If the run still makes progress, let it end. Otherwise: ")
-                            + "Take a thread dump of that instance, and restart it. Give the job's sockets time-outs.",
+                            + "Take a thread dump of that instance, and kill it. Give the job's sockets time-outs.",
                     "",
                     "");
         } else if (job.paused() != null) {
