@@ -119,6 +119,7 @@ final class Servers implements HostProvider {
                 return provider.next(0);
             }
             String trouble = "";
+            long askedNanos = System.nanoTime();
             for (int left = isTimeToTry() ? provider.size() : 0; left > 0 && !closed; left--) {
                 InetSocketAddress server = provider.next(0);
                 String found = probeServer(server);
@@ -131,9 +132,11 @@ final class Servers implements HostProvider {
                 told = trouble;
                 finding.accept(trouble);
             }
+            // A paused server has used up the interval. It answers the next question as soon as it continues.
+            long askedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - askedNanos);
             pause(
                     trouble.endsWith(NOT_SERVING)
-                            ? NOT_SERVING_MILLIS
+                            ? Math.max(0, NOT_SERVING_MILLIS - askedMillis)
                             : PAUSE_MILLIS + ThreadLocalRandom.current().nextLong(JITTER_MILLIS));
         }
         pause(PAUSE_MILLIS); // lets the client notice first that it is being closed, so that it does not log this
