@@ -69,6 +69,7 @@ final class ConnectionEnd {
             lastArrivalNanos = Math.max(lastArrivalNanos, network.nowNanos() + link.delayNanos());
             end.owner.at(lastArrivalNanos, () -> {
                 if (end.open) {
+                    end.heardNanos = network.nowNanos();
                     arrival.accept(end);
                 }
             });
