@@ -22,6 +22,7 @@ import dev.handover.replication.transport.Transport;
 import dev.handover.replication.voters.Voters;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,6 +46,8 @@ abstract class NodeSettings {
     Duration sessionTimeout = Duration.ofMinutes(10);
     Duration drainTimeout = Duration.ofSeconds(2);
     Duration failureTimeout = Duration.ofMillis(500);
+
+    Duration failureCeiling = Duration.ofSeconds(3);
 
     @Nullable
     Duration heartbeat;
@@ -247,9 +250,13 @@ abstract class NodeSettings {
      * Sets after how much silence another node is considered failed; default 500 ms, at least three heartbeats and
      * at most 30 days. The end of a process is noticed at once; this is for hosts that vanish. Too small: pauses of
      * the garbage collector cause failovers; too big: a vanished host interrupts writes for longer.
+     *
+     * <p>The default grows while one of the two nodes is slow: to at most 3 s, and at most three fifths of
+     * {@link #commandTimeout}. A value that is set here does not grow.
      */
     public HaNode.Builder failureTimeout(Duration value) {
         failureTimeout = value;
+        failureCeiling = value;
         return self();
     }
 
@@ -656,8 +663,11 @@ abstract class NodeSettings {
     /** Returns the checked settings with this store, and the table that the node has opened for its archive. */
     final NodeOptions options(
             Topology.Store store, String spareLack, @Nullable ArchiveSettings table, Supplier<String> kernelId) {
+        // R34: a command must outlast the failover
+        Duration ceiling = Collections.min(
+                List.of(failureCeiling, commandTimeout.dividedBy(5).multipliedBy(3)));
         var timeouts = new NodeOptions.Timeouts(
-                commandTimeout, sessionTimeout, drainTimeout, failureTimeout, layout.jobPatience());
+                commandTimeout, sessionTimeout, drainTimeout, failureTimeout, ceiling, layout.jobPatience());
         NodeOptions.within("readLeases", layout.readLease(), Duration.ZERO, Duration.ofMinutes(1));
         if (heartbeat != null) {
             NodeOptions.within("heartbeat", heartbeat, Duration.ofNanos(1), Duration.ofDays(30));

@@ -88,7 +88,7 @@ class EventLoopLogTest {
     void shouldSetOutInPortionsInALongTurn() throws Exception {
         AtomicInteger steps = new AtomicInteger();
         NodeLoop loop =
-                new NodeLoop(TestEnvironment.current(), "loop", ProtocolOptions.defaults(), group -> null, task -> {
+                new NodeLoop(TestEnvironment.current(), "loop", ProtocolOptions.defaults(), 0, group -> null, task -> {
                     steps.incrementAndGet();
                     return true;
                 });

@@ -109,8 +109,10 @@ record Plan(
     }
 
     void apply(HaNode.Builder builder) {
-        builder.failureTimeout(failureTimeout)
-                .commandTimeout(commandTimeout)
+        if (failureTimeout.toMillis() != 500) { // the default grows on slow nodes (R34)
+            builder.failureTimeout(failureTimeout);
+        }
+        builder.commandTimeout(commandTimeout)
                 .sessionTimeout(commandTimeout.multipliedBy(8))
                 .minInSync(minInSync)
                 .storage(new StorageOptions(64 << 10, 0));

@@ -2,6 +2,7 @@ package dev.handover.replication.protocol;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.replication.protocol.internal.state.FailureDetector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -88,11 +89,18 @@ public final class Beats {
     private final long heartbeatNanos;
     private final long failureTimeoutNanos;
     private final long silenceNanos;
+    private final FailureDetector detector;
     private final Map<GroupId, Resting> resting = new TreeMap<>();
     private final Map<NodeId, Peer> peers = new TreeMap<>();
 
     /** Creates an instance without resting groups. */
     public Beats(long heartbeatNanos, long failureTimeoutNanos) {
+        this(heartbeatNanos, failureTimeoutNanos, new FailureDetector(failureTimeoutNanos, failureTimeoutNanos));
+    }
+
+    /** Creates an instance that lets groups rest through the silence that the node's detector explains (R34). */
+    public Beats(long heartbeatNanos, long failureTimeoutNanos, FailureDetector detector) {
+        this.detector = detector;
         this.heartbeatNanos = heartbeatNanos;
         this.failureTimeoutNanos = failureTimeoutNanos;
         long leastNanos = Math.min(failureTimeoutNanos, TIMEOUT_BEATS * heartbeatNanos);
@@ -166,6 +174,7 @@ public final class Beats {
 
     /** Handles a beat that has arrived. */
     public void received(NodeId from, Message.Beat beat, long now) {
+        detector.heard(from, now);
         Peer peer = peers.get(from);
         if (peer == null) {
             return; // no group rests with that node here; it notices this because it receives no beats
@@ -213,6 +222,7 @@ public final class Beats {
 
     /** The connection was lost or replaced. What was received over it no longer counts. */
     public void disconnected(NodeId node, long now) {
+        detector.disconnected(node);
         Peer peer = peers.get(node);
         if (peer != null) {
             forget(peer);
@@ -271,7 +281,11 @@ public final class Beats {
         for (Map.Entry<NodeId, Peer> one : peers.entrySet()) {
             NodeId node = one.getKey();
             Peer peer = one.getValue();
-            if (now - peer.heardNanos > silenceNanos) { // no lambdas, because a failover follows
+            if (now - peer.heardNanos > silenceNanos && !peer.isEmpty()) {
+                detector.missed(node, peer.heardNanos);
+            }
+            long graceNanos = detector.graceNanos(node, now);
+            if (now - peer.heardNanos > silenceNanos + graceNanos / 4) { // no lambdas, because a failover follows
                 for (GroupId group : peer.led.values()) {
                     wakes.add(new Wake(group, node, peer.heardNanos));
                 }
@@ -282,7 +296,7 @@ public final class Beats {
                 for (Map.Entry<Long, Long> doubt : peer.doubtfulSince.entrySet()) {
                     Long term = doubt.getKey();
                     GroupId group = peer.led.containsKey(term) ? peer.led.get(term) : peer.followed.get(term);
-                    if (group != null && now - doubt.getValue() > TIMEOUT_BEATS * heartbeatNanos) {
+                    if (group != null && now - doubt.getValue() > TIMEOUT_BEATS * heartbeatNanos + graceNanos / 4) {
                         wakes.add(new Wake(group, node, now));
                     }
                 }

@@ -271,7 +271,7 @@ final class ConfigurationChanges {
         } else if (!learner.counted) {
             learner.counted = !feed.needs(learner) && policy.keepsUp(learner); // R8: a snapshot may take long
             learner.countedSinceNanos = state.now;
-        } else if (state.now - learner.countedSinceNanos > state.options.failureTimeoutNanos()) {
+        } else if (state.now - learner.countedSinceNanos > policy.timeoutNanos(learner)) {
             policy.penalise(learner);
             stopCounting(learner);
         }

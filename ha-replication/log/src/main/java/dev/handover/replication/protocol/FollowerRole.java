@@ -378,7 +378,7 @@ final class FollowerRole {
 
     /** Announces this replica to the presumed leader until the leader sends messages. */
     void join(@Nullable ReplicaId to, boolean inSync) {
-        long interval = state.options.heartbeatNanos();
+        long interval = to == null ? state.options.heartbeatNanos() : state.intervalNanos(to.node());
         boolean quiet = leader == null
                 || silentFor(4 * interval)
                 || state.options.learner() && inSync; // R22: until the leader has removed it

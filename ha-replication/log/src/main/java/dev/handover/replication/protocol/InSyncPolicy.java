@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * or have to wait, and whether the leader itself has the problem. {@link ConfigurationChanges} makes the proposals.
  *
  * <p>A member that is silent or stuck is removed early enough that callers who wait for a commit get their answer
- * within {@code failureTimeout}, see {@link ProtocolOptions#patienceNanos}.
+ * within {@code failureTimeout}, see {@link ProtocolOptions#patienceNanos}. The failure detector adds time for a
+ * node that has lately been slow (R34).
  *
  * <p>Hysteresis prevents frequent changes. A learner is admitted when it has reached, within {@code failureTimeout},
  * what was the end of the log when it began. A replica that is removed repeatedly waits longer each time.
@@ -38,10 +39,6 @@ final class InSyncPolicy {
 
     private long answersBefore;
 
-    /** This process has been running without a pause since then. */
-    private long steadySinceNanos;
-
-    private long tickedNanos;
     /** Fewer than half of three or more members respond, so this leader may be the isolated one. */
     private boolean inMinority;
     /**
@@ -78,13 +75,13 @@ final class InSyncPolicy {
         } else if (hurries && isQuiet(follower)) {
             return "silent";
         } else if (!isHeard(follower)) {
-            boolean longEnough = state.now - follower.lastHeardNanos
-                    > Math.max(patienceNanos(), state.preference.silenceNanos()); // R23: an unwell leader waits longer
+            boolean longEnough = state.now - follower.lastHeardNanos > patienceNanos(follower);
             return longEnough ? "silent" : null;
-        } else if (state.now - follower.movedNanos > patienceNanos() && follower.match < state.log.lastIndex()) {
+        } else if (follower.match < state.log.lastIndex()
+                && state.now - follower.movedNanos > patienceNanos(follower)) {
             return "stuck";
         }
-        return state.now - follower.caughtUpNanos > 4 * state.options.failureTimeoutNanos() ? "slow" : null;
+        return state.now - follower.caughtUpNanos > 4 * timeoutNanos(follower) ? "slow" : null;
     }
 
     /**
@@ -95,7 +92,7 @@ final class InSyncPolicy {
     String whyAwaited(FollowerProgress follower) {
         boolean silent = !isHeard(follower);
         boolean stuck = !follower.resting
-                && state.now - follower.movedNanos > state.options.patienceNanos()
+                && state.now - follower.movedNanos > state.patienceNanos(follower.id.node())
                 && follower.match < state.log.lastIndex();
         if (!silent && !stuck) {
             return null;
@@ -109,9 +106,19 @@ final class InSyncPolicy {
      * waits one {@code failureTimeout} longer, because the others take over within that time. After a removal,
      * they need another one, because they may learn of its epoch only when they try.
      */
-    private long patienceNanos() {
-        return state.options.patienceNanos()
-                + (losesLinks ? 2 : inMinority ? 1 : 0) * state.options.failureTimeoutNanos();
+    private long patienceNanos(FollowerProgress follower) {
+        NodeId node = follower.id.node();
+        int timeouts = losesLinks ? 2 : inMinority ? 1 : 0;
+        return timeouts == 0
+                ? state.patienceNanos(node)
+                : state.options.patienceNanos()
+                        + state.graceNanos(node)
+                        + timeouts * state.options.failureTimeoutNanos();
+    }
+
+    /** R34: returns the failure timeout that applies to this replica now. */
+    long timeoutNanos(FollowerProgress follower) {
+        return state.options.failureTimeoutNanos() + state.graceNanos(follower.id.node());
     }
 
     /**
@@ -186,21 +193,16 @@ final class InSyncPolicy {
 
     /** Returns whether the replica answers and acknowledges what it is sent. */
     private boolean responds(FollowerProgress follower) {
-        long quiet = state.options.quietNanos();
+        long quiet = state.options.quietNanos() + state.graceNanos(follower.id.node()) / 4;
         return follower.resting
                 || state.now - follower.lastHeardNanos <= quiet
                         && (follower.match >= state.log.lastIndex() || state.now - follower.movedNanos <= quiet);
     }
 
-    /**
-     * Returns whether the replica has missed a heartbeat, and neither a pause of this leader nor a long message
-     * explains that. A member that was removed recently is given the longer patience instead. Otherwise, one that
-     * pauses repeatedly would be out of the in-sync set most of the time.
-     */
+    /** Returns whether the replica has missed a heartbeat, and neither recent delays nor a long message explain it. */
     private boolean isQuiet(FollowerProgress follower) {
         return !follower.resting
-                && !wasRemovedLately(follower)
-                && state.now - Math.max(follower.lastHeardNanos, steadySinceNanos) > state.options.quietNanos()
+                && state.now - follower.lastHeardNanos > state.quietNanos(follower.id.node())
                 && follower.inFlightBytes <= state.options.maxAppendBytes();
     }
 
@@ -253,7 +255,7 @@ final class InSyncPolicy {
                 && state.reachable(learner.id)
                 && !mustWait(learner)
                 && !hasOldPledge(learner)
-                && learner.lastRoundNanos < state.options.failureTimeoutNanos()
+                && learner.lastRoundNanos < timeoutNanos(learner)
                 && state.log.lastIndex() - learner.match <= state.options.joinLagEntries();
     }
 
@@ -272,11 +274,6 @@ final class InSyncPolicy {
                 && !mustWait(learner)
                 && isHeard(learner)
                 && state.now - learner.movedNanos <= state.options.failureTimeoutNanos();
-    }
-
-    private boolean wasRemovedLately(FollowerProgress follower) {
-        Penalty penalty = penalties.get(follower.id);
-        return penalty != null && state.now - penalty.untilNanos <= MEMORY * state.options.failureTimeoutNanos();
     }
 
     void waivePenalties(boolean value) {
@@ -319,7 +316,7 @@ final class InSyncPolicy {
     }
 
     boolean isHeard(FollowerProgress follower) {
-        return follower.resting || state.now - follower.lastHeardNanos <= state.options.patienceNanos();
+        return follower.resting || state.now - follower.lastHeardNanos <= state.patienceNanos(follower.id.node());
     }
 
     /** A replica was heard, or all are judged again from the beginning. No check of the store is needed. */
@@ -332,17 +329,8 @@ final class InSyncPolicy {
      * still receive its messages do not continue to believe that it leads.
      */
     boolean isDeaf() {
-        return askedNanos >= 0 && state.now - askedNanos > state.options.failureTimeoutNanos();
-    }
-
-    /** Time has passed. After a pause of this process, earlier measurements do not count. */
-    void tick(boolean paused) {
-        if (paused) {
-            clearIsolationSuspicion();
-        }
-        if (paused || state.now - tickedNanos > state.options.heartbeatNanos()) {
-            steadySinceNanos = state.now;
-        }
-        tickedNanos = state.now;
+        return askedNanos >= 0
+                && state.now - askedNanos
+                        > state.options.failureTimeoutNanos() + state.detector.ownGraceNanos(state.now);
     }
 }

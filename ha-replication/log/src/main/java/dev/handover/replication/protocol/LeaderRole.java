@@ -535,7 +535,9 @@ final class LeaderRole {
     // ---- time
 
     void tick(boolean paused) {
-        policy.tick(paused);
+        if (paused) {
+            policy.clearIsolationSuspicion();
+        }
         if (recovery != null) {
             recovery.tick();
             return;
@@ -550,11 +552,14 @@ final class LeaderRole {
             if (paused) {
                 follower.restartTimers(state.now); // R7: a pause of the leader is not the followers' fault
             }
+            if (!follower.resting && state.now - follower.lastHeardNanos > state.options.quietNanos()) {
+                state.detector.missed(follower.id.node(), follower.lastHeardNanos);
+            }
             long silentNanos = state.now - follower.lastSentNanos;
             boolean commitNews = follower.sentCommit < state.commitIndex
                     && silentNanos >= COMMIT_NEWS_NANOS
                     && !shipping.getsBatches(follower);
-            if (!follower.resting && (commitNews || silentNanos >= state.options.heartbeatNanos())) {
+            if (!follower.resting && (commitNews || silentNanos >= state.intervalNanos(follower.id.node()))) {
                 shipping.heartbeat(follower);
                 if (mayRest() && (group.configuration.isInSync(follower.id) || selection.standsBy(follower))) {
                     quiescence.ask(follower, group.configuration.epoch());
@@ -599,15 +604,12 @@ final class LeaderRole {
 
     /** Returns whether no ticks are needed until another event arrives. */
     boolean rests() {
-        if (!mayRest()) {
-            return false;
-        }
         for (FollowerProgress follower : followers.values()) {
             if (!follower.resting) {
                 return false;
             }
         }
-        return true;
+        return mayRest();
     }
 
     /** Returns the nodes whose followers rest. */

@@ -177,7 +177,7 @@ final class MemberSelection {
                 ? policy.keepsUp(follower)
                 : state.reachable(follower.id)
                         && !policy.mustWait(follower)
-                        && follower.lastRoundNanos < state.options.failureTimeoutNanos();
+                        && follower.lastRoundNanos < policy.timeoutNanos(follower);
     }
 
     // ---- admission (R8)
@@ -233,7 +233,9 @@ final class MemberSelection {
     }
 
     private boolean answers(FollowerProgress follower) {
-        return follower.resting || state.now - follower.lastHeardNanos <= state.options.quietNanos();
+        return follower.resting
+                || state.now - follower.lastHeardNanos
+                        <= state.options.quietNanos() + state.graceNanos(follower.id.node()) / 4;
     }
 
     private List<ReplicaId> stayingMembers() {

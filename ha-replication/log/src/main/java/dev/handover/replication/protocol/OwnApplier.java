@@ -142,7 +142,7 @@ final class OwnApplier {
     }
 
     private long timeoutNanos() {
-        return TIMEOUT * state.options.failureTimeoutNanos() << doublings;
+        return (TIMEOUT * state.options.failureTimeoutNanos() << doublings) + state.detector.ownGraceNanos(state.now);
     }
 
     /**

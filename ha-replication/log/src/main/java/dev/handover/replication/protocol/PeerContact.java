@@ -40,7 +40,7 @@ final class PeerContact {
         if (state.now < nextNanos) {
             return;
         }
-        nextNanos = state.now + state.options.heartbeatNanos();
+        nextNanos = state.now + state.intervalNanos(configuration.leader().node());
         for (ReplicaId member : configuration.inSync()) {
             if (!member.equals(state.self)
                     && !member.equals(configuration.leader())
@@ -71,7 +71,7 @@ final class PeerContact {
     private boolean isLost(NodeId node) {
         return asks
                 && state.now - Math.max(sinceNanos, answeredNanos.getOrDefault(node, sinceNanos))
-                        > state.options.quietNanos();
+                        > state.options.quietNanos() + state.graceNanos(node) / 4;
     }
 
     /**

@@ -72,6 +72,7 @@ final class PeerEvents {
     void disconnected(NodeId peer) {
         state.connected.remove(peer);
         state.readiness.disconnected(peer);
+        state.detector.disconnected(peer);
         state.heard.remove(peer);
         LeaderRole leading = roles.leading();
         if (leading != null) {
@@ -138,6 +139,7 @@ final class PeerEvents {
         }
         state.heard.put(from.node(), from);
         state.contact.onMessage(from.node());
+        state.detector.heard(from.node(), state.now);
         LeaderRole leadership = roles.leading();
         if (message instanceof Message.Append append) {
             append(from, append);

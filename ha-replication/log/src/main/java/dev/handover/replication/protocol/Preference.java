@@ -112,11 +112,6 @@ final class Preference {
 
     // ---- a leader
 
-    /** Returns how long a member may be silent before this leader removes it. */
-    long silenceNanos() {
-        return isUnwell() ? 3 * state.options.failureTimeoutNanos() : state.options.patienceNanos();
-    }
-
     /** Returns the best of these replicas if it should rather lead than this one, or null. */
     @Nullable
     FollowerProgress better(Collection<FollowerProgress> heirs) {
@@ -170,7 +165,7 @@ final class Preference {
     // ---- health
 
     /** Returns whether this replica's disk or process stood still recently, or its node is isolated from all others. */
-    boolean isUnwell() {
+    private boolean isUnwell() {
         return wasUnwell && state.now < unwellUntilNanos || isCutOff();
     }
 

@@ -50,12 +50,14 @@ final class Quiescence {
      */
     void ask(FollowerProgress follower, long epoch) {
         long last = state.log.lastIndex();
+        // R34: a slow node answers after the next heartbeat. Unless that asks again, the group never rests.
+        long idleNanos = state.graceNanos(follower.id.node()) > 0 ? 0 : state.restAfterNanos;
         if (follower.match == last
                 && follower.next == last + 1
                 && !follower.probing
                 && follower.fetchId == 0
                 && follower.snapshotIndex == 0
-                && state.now - follower.busyNanos >= state.restAfterNanos) {
+                && state.now - follower.busyNanos >= idleNanos) {
             follower.busyNanos = state.now; // the next question follows after the same time at the earliest
             follower.restAsked = true;
             state.send(follower.id.node(), new Message.Rest(epoch, last));

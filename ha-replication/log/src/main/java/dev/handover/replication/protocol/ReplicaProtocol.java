@@ -352,8 +352,13 @@ public final class ReplicaProtocol {
 
     private void tick(Event.Tick tick) {
         long timeout = state.options.failureTimeoutNanos();
-        boolean paused =
-                tick.nowNanos() - state.now > timeout / 2 && !status.rests(); // R21: a resting replica gets no ticks
+        long gapNanos = tick.nowNanos() - state.now;
+        // R21: a resting replica gets no ticks
+        boolean late = gapNanos > state.options.heartbeatNanos() && !status.rests();
+        boolean paused = late && gapNanos > timeout / 2;
+        if (late && state.started) {
+            state.detector.ranLate(gapNanos, tick.nowNanos());
+        }
         state.now = tick.nowNanos();
         state.wallMillis = tick.wallClockMillis();
         agent.tick();
@@ -372,8 +377,21 @@ public final class ReplicaProtocol {
         if (paused && !following.suspects()) {
             following.resetLeaderTimeout(); // a pause of this process says nothing about the leader
         }
+        watchLeader(timeout);
+        roles.settle();
+    }
+
+    /** R9, R34: suspects a leader that has been silent for longer than recent delays explain. */
+    private void watchLeader(long timeout) {
         Configuration configuration = agent.configuration();
-        if (state.started && configuration != null && following.silentFor(timeout / 2)) {
+        long limit = timeout;
+        if (configuration != null && following.silentFor(state.options.quietNanos())) {
+            NodeId leader = Objects.requireNonNullElse(following.leaderOrAsker(), configuration.leader())
+                    .node();
+            state.detector.missed(leader, following.lastHeardNanos());
+            limit += state.graceNanos(leader);
+        }
+        if (state.started && configuration != null && following.silentFor(limit / 2)) {
             state.contact.ask(configuration);
         } else {
             state.contact.rest();
@@ -381,14 +399,13 @@ public final class ReplicaProtocol {
         if (startup.waitsForGroup()) {
             agent.readEvery(timeout);
         }
-        if (state.started && following.silentFor(timeout)) {
+        if (state.started && following.silentFor(limit)) {
             agent.readEvery(timeout); // lets a learner, or a replica whose watch was lost, find the new leader
             if (!state.pledges.isGivenTo(roles::isLeader)) { // R32: a leader with a pledge is not suspected
-                long waited = state.pledges.patienceNanos() > 0 ? state.now - following.lastHeardNanos() : timeout;
+                long waited = state.pledges.patienceNanos() > 0 ? state.now - following.lastHeardNanos() : limit;
                 failover.suspectLeader("nothing was heard from the leader for " + waited / 1_000_000 + " ms");
             }
         }
-        roles.settle();
     }
 
     // ---- end

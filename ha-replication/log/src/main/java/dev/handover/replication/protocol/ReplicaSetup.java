@@ -1,5 +1,8 @@
 package dev.handover.replication.protocol;
 
+import dev.handover.replication.protocol.internal.state.FailureDetector;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What a replica's node provides, and which copies count. The {@link ProtocolOptions} have the times and sizes.
  *
@@ -12,6 +15,7 @@ package dev.handover.replication.protocol;
  * @param replicas limit for the size of the in-sync set (R29), or {@link ReplicaLimit#NONE}
  * @param moves shared by the groups of a node, which take turns in moving to preferred leaders (R23)
  * @param isElection whether the group has no state, and the replica needs a store lease (E1 to E3)
+ * @param detector shared by the groups of a node (R34); null for one of its own, with a fixed failure timeout
  */
 public record ReplicaSetup(
         long restAfterNanos,
@@ -20,7 +24,20 @@ public record ReplicaSetup(
         SpareSetting.Wish spare,
         int replicas,
         PreferredMoves moves,
-        boolean isElection) {
+        boolean isElection,
+        @Nullable FailureDetector detector) {
+
+    /** Creates the setup of a replica with a fixed failure timeout. */
+    public ReplicaSetup(
+            long restAfterNanos,
+            boolean watchesApplier,
+            Durability durability,
+            SpareSetting.Wish spare,
+            int replicas,
+            PreferredMoves moves,
+            boolean isElection) {
+        this(restAfterNanos, watchesApplier, durability, spare, replicas, moves, isElection, null);
+    }
 
     /** Creates the setup of a replica that is not that of an election. */
     public ReplicaSetup(
@@ -44,6 +61,9 @@ public record ReplicaSetup(
     void applyTo(ReplicaState state) {
         state.restAfterNanos = restAfterNanos;
         state.preferredMoves = moves;
+        if (detector != null) {
+            state.detector = detector;
+        }
         state.spare.set(spare);
         state.limit.set(replicas);
         if (watchesApplier) {

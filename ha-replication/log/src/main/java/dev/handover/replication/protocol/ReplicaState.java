@@ -5,6 +5,7 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.Role;
 import dev.handover.replication.protocol.internal.state.ElectionIds;
+import dev.handover.replication.protocol.internal.state.FailureDetector;
 import dev.handover.replication.protocol.internal.state.Grants;
 import dev.handover.replication.protocol.internal.state.LentLeases;
 import dev.handover.replication.protocol.internal.state.OwnDisk;
@@ -72,6 +73,9 @@ final class ReplicaState {
     /** R23: limits the moves of all groups of the node. */
     PreferredMoves preferredMoves = new PreferredMoves();
 
+    /** R34: judges the silence of other nodes for all groups of this one. */
+    FailureDetector detector;
+
     /** R20: the feature level must not rise while this is set. */
     boolean featureLevelHeld;
     /** R20: a node that has announced a replica cannot read {@link FeatureLevels#SHARED_STATE}. */
@@ -99,13 +103,14 @@ final class ReplicaState {
         this.options = options;
         this.self = self;
         this.ids = ids;
+        detector = new FailureDetector(options.failureTimeoutNanos(), options.failureTimeoutNanos());
         log = new ReplicaLog(recovered, options.tailBytes(), effects);
         apply = new ApplyFlow(this, recovered.snapshot().index());
         grants = new Grants(recovered);
         leases = new Leases(this);
         pledges = new Pledges(() -> now, this::send);
         preference = new Preference(this);
-        disk = new OwnDisk(log, options.patienceNanos(), () -> now);
+        disk = new OwnDisk(log, () -> options.patienceNanos() + detector.ownGraceNanos(now), () -> now);
         contact = new PeerContact(this);
         applier = new OwnApplier(this, recovered);
         readiness = new ReadinessReports(this);
@@ -118,6 +123,31 @@ final class ReplicaState {
     /** Returns whether a stop has begun or is about to begin (R18). */
     boolean isStopping() {
         return stopping || readiness.isStopping();
+    }
+
+    /** R34: returns how much longer than usual this replica waits for that node, because one of the two is slow. */
+    long graceNanos(NodeId peer) {
+        long grace = detector.graceNanos(peer, now);
+        // R32: a silent member must be removed long before its pledge ends, or the job would be interrupted
+        return pledges.patienceNanos() > 0 ? Math.min(grace, pledges.patienceNanos() / 10) : grace;
+    }
+
+    /** R34: returns after how much silence that node has missed a heartbeat without an explanation. */
+    long quietNanos(NodeId peer) {
+        return Math.max(options.quietNanos(), Math.min(detector.explainedNanos(peer, now), patienceNanos(peer)));
+    }
+
+    /**
+     * R7: returns how long a member on that node may be silent, or make no progress. It gets less grace than a leader,
+     * because a removal costs little, and the leader's tasks end when nothing confirms them for four failure timeouts.
+     */
+    long patienceNanos(NodeId peer) {
+        return options.patienceNanos() + Math.min(graceNanos(peer), 2 * options.failureTimeoutNanos());
+    }
+
+    /** R34: returns the time between two heartbeats or repeated questions. More of them make a slow node slower. */
+    long intervalNanos(NodeId peer) {
+        return options.heartbeatNanos() + Math.min(graceNanos(peer), 2 * options.failureTimeoutNanos()) / 10;
     }
 
     void become(Role next, String why) {

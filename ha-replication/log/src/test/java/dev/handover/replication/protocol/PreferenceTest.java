@@ -290,19 +290,10 @@ class PreferenceTest {
     }
 
     @Test
-    void shouldRemoveASilentMemberWithinATimeOutWhenItIsWellAndAfterThreeWhenItIsNot() {
+    void shouldRemoveASilentMemberWithinATimeOutWhenItIsWell() {
         CoreBench well = leader();
         assertThat(untilItProposes(well, 5 * TIMEOUT, () -> storeAnswers(well)))
                 .isBetween(TIMEOUT / 5 * 4, TIMEOUT - 50);
-
-        CoreBench unwell = leader();
-        for (int i = 0; i < 2; i++) {
-            unwell.tick(TIMEOUT / 2 + 10);
-            acknowledges(unwell, B);
-        }
-        assertThat(untilItProposes(unwell, 5 * TIMEOUT, () -> storeAnswers(unwell)))
-                .isBetween(2 * TIMEOUT, 3 * TIMEOUT + 50); // it recovers meanwhile
-        assertThat(unwell.last(Effect.CompareAndSet.class).next().inSync()).containsExactly(A);
     }
 
     @Test

@@ -152,7 +152,7 @@ class RemovalFromInSyncSetTest {
         bench.forget();
         bench.tick(150); // the process was paused
         bench.acknowledge(B);
-        for (int millis = 0; millis < 100; millis += 10) {
+        for (int millis = 0; millis < 250; millis += 10) { // R34: C now gets the whole 400 ms
             bench.tick(10);
             bench.acknowledge(B);
         }

@@ -122,6 +122,8 @@ public final class Mutant {
             return "protocol.PreferenceTest";
         } else if (mutation.matches("e[23]-.*")) {
             return "protocol.ElectionTest";
+        } else if (mutation.startsWith("r34-")) {
+            return "protocol.SlowPeerTest";
         } else if (mutation.startsWith("r25")) {
             return "protocol.LongPauseTest";
         } else if (mutation.startsWith("r15-disk")) {

@@ -49,7 +49,13 @@ final class NodeThreads {
             Journals journals,
             JoinedReplicas replicas,
             Predicate<Runnable> transport) {
-        loop = new NodeLoop(environment, name + "-loop", options.protocol(), replicas::driver, transport);
+        loop = new NodeLoop(
+                environment,
+                name + "-loop",
+                options.protocol(),
+                options.timeouts().failureCeiling().toNanos(),
+                replicas::driver,
+                transport);
         disk = new DiskWriter(name + "-disk", loop, journals, options.backlogBytes(), options.hasStoreLease());
         applier = new Applier(name + "-apply", loop);
         callbackWatch = new CallbackWatchdog(applier, events, options.timeouts().command());

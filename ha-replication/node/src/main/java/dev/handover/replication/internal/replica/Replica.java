@@ -182,7 +182,8 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
                         : topology.copies().spare(),
                 topology.copies().limit(),
                 node.preferredMoves().unless(() -> !guarantees.hasState() && node.runsJob(group)),
-                guarantees.isElection());
+                guarantees.isElection(),
+                node.loop().detector());
         return new ReplicaProtocol(own, setup, self, store.recovered(), node.environment()::randomUuid);
     }
 

@@ -38,7 +38,13 @@ public record NodeOptions(
     }
 
     /** How long a node waits. */
-    public record Timeouts(Duration command, Duration session, Duration drain, Duration failure, Duration jobPatience) {
+    public record Timeouts(
+            Duration command,
+            Duration session,
+            Duration drain,
+            Duration failure,
+            Duration failureCeiling,
+            Duration jobPatience) {
         public Timeouts {
             within("failureTimeout", failure, Duration.ofNanos(10), Duration.ofDays(30));
             within("drainTimeout", drain, Duration.ofMillis(1), Duration.ofMinutes(10));

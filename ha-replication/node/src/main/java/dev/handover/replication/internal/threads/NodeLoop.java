@@ -8,6 +8,7 @@ import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.ProtocolOptions;
 import dev.handover.replication.protocol.ReplicaStatus;
+import dev.handover.replication.protocol.internal.state.FailureDetector;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -104,6 +105,7 @@ public final class NodeLoop extends Worker {
     private final AtomicBoolean borrowing = new AtomicBoolean();
 
     private final Beats beats;
+    private final FailureDetector detector;
     /** Bytes of entries that all active groups together keep in memory. */
     private final long tailBytes;
 
@@ -144,19 +146,26 @@ public final class NodeLoop extends Worker {
             Environment environment,
             String name,
             ProtocolOptions options,
+            long failureCeilingNanos,
             Function<GroupId, @Nullable Member> byGroup,
             Predicate<Runnable> sender) {
         super(environment, name);
         this.byGroup = byGroup;
         this.sender = sender;
         tailBytes = options.tailBytes();
-        beats = new Beats(options.heartbeatNanos(), options.failureTimeoutNanos());
+        detector = new FailureDetector(options.failureTimeoutNanos(), failureCeilingNanos);
+        beats = new Beats(options.heartbeatNanos(), options.failureTimeoutNanos(), detector);
         renewalNanos = ReplicaStatus.RENEWAL_BEATS * options.heartbeatNanos();
         renewalDueNanos = nowNanos;
         // Each look sends the beats, and so wakes threads on all nodes. Five within a failure time-out are enough.
         long heartbeatNanos = options.heartbeatNanos();
         lookNanos = options.failureTimeoutNanos() >= 10 * heartbeatNanos ? 2 * heartbeatNanos : heartbeatNanos / 2;
         timeoutNanos = options.failureTimeoutNanos() / 2;
+    }
+
+    /** Returns the failure detector of all groups. Use it only on the event loop. */
+    public FailureDetector detector() {
+        return detector;
     }
 
     /** Sets the observer. Call it before the start. */
@@ -384,6 +393,7 @@ public final class NodeLoop extends Worker {
     private void checkBeats() {
         if (nowNanos - lookedNanos > timeoutNanos && !beats.isIdle()) {
             beats.paused(nowNanos);
+            detector.ranLate(nowNanos - lookedNanos - lookNanos, nowNanos);
         }
         lookedNanos = nowNanos;
         for (Beats.Wake wake : beats.wakes(nowNanos)) {

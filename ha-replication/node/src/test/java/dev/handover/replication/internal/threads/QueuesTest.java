@@ -196,6 +196,7 @@ class QueuesTest {
                 Environment.SYSTEM,
                 "test-loop",
                 ProtocolOptions.defaults(),
+                0,
                 group -> null,
                 task -> lends.get() && lent.add(task));
         List<Thread> steppedBy = new ArrayList<>();
@@ -225,8 +226,8 @@ class QueuesTest {
 
     @Test
     void shouldNotWakeForTicksWhenItIsSilent() {
-        NodeLoop loop =
-                new NodeLoop(Environment.SYSTEM, "test-loop", ProtocolOptions.defaults(), group -> null, task -> false);
+        NodeLoop loop = new NodeLoop(
+                Environment.SYSTEM, "test-loop", ProtocolOptions.defaults(), 0, group -> null, task -> false);
         loop.touched((NodeLoop.Member) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {NodeLoop.Member.class},
@@ -243,7 +244,7 @@ class QueuesTest {
         Applier worker = new Applier(
                 "test-worker",
                 new NodeLoop(
-                        Environment.SYSTEM, "test-loop", ProtocolOptions.defaults(), group -> null, task -> false));
+                        Environment.SYSTEM, "test-loop", ProtocolOptions.defaults(), 0, group -> null, task -> false));
         CountDownLatch ran = new CountDownLatch(100);
         for (int i = 0; i < 100; i++) {
             worker.run(ran::countDown);

@@ -57,7 +57,8 @@ import org.springframework.util.unit.DataSize;
  *     is too long, they wait although no answer will come. Default: 5s.
  * @param failureTimeout Time without a message after which a node is considered dead. It matters for hosts that vanish,
  *     because the end of a process is noticed immediately. If it is too short, garbage collections cause failovers. A
- *     vanished host interrupts writes for this long. Default: 500ms.
+ *     vanished host interrupts writes for this long. Unless it is set, it grows to at most 3s while instances are
+ *     slow. Default: 500ms.
  * @param minInSync Least number of in-sync replicas; with fewer, writes are refused. The value of an existing group is
  *     raised to it, but never lowered. Default: 1.
  * @param spare Number of in-sync replicas that a write does not wait for, in groups of three and more: 0 or 1. See

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  */
 public final class OwnDisk {
     private final ReplicaLog log;
-    private final long timeoutNanos;
+    private final LongSupplier timeoutNanos;
     private final LongSupplier now;
 
     /** The first write that is not durable yet, and the time since which it has been the first. */
@@ -19,7 +19,7 @@ public final class OwnDisk {
     private boolean lacksRoom;
     private long lacksRoomSinceNanos;
 
-    public OwnDisk(ReplicaLog log, long timeoutNanos, LongSupplier now) {
+    public OwnDisk(ReplicaLog log, LongSupplier timeoutNanos, LongSupplier now) {
         this.log = log;
         this.timeoutNanos = timeoutNanos;
         this.now = now;
@@ -45,7 +45,7 @@ public final class OwnDisk {
      * then lead.
      */
     public boolean standsStill() {
-        return stoodStillNanos() > timeoutNanos;
+        return stoodStillNanos() > timeoutNanos.getAsLong();
     }
 
     public void room(Event.DiskRoom event) {
