@@ -12,7 +12,8 @@ import java.util.TreeSet;
  * @param underWay moves of this instance that are in progress
  * @param left number of further moves of all instances, as far as this one can tell
  * @param awaited instances that are expected to return, or have started and are not in sync everywhere. While there are
- *     any, only urgent moves are made
+ *     any, only urgent moves are made. When nothing else is to move, also slow instances that get their share once
+ *     they have recovered
  * @param draining instances that are being drained, see {@link Partitions#drain}
  * @param led number of partitions that this instance leads
  * @param imbalance how far the most loaded instance is above its share, among those that can get partitions: 0 is even,

@@ -12,6 +12,7 @@ import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.TransferResult;
 import dev.handover.replication.internal.NodeColours;
+import dev.handover.replication.internal.settings.LeaderRanks;
 import dev.handover.replication.internal.settings.ReplicaLimits;
 import dev.handover.takeover.partition.PartitionHost.Presence;
 import java.util.ArrayList;
@@ -56,6 +57,7 @@ final class Balancer {
     private final Map<Integer, AwaitedRuns> awaitedRuns = new HashMap<>();
     private final Set<GroupId> stopped = new HashSet<>();
     private Set<PartitionPlan.Move> drawn = Set.of();
+    private boolean hasSeenSlowNode;
     private long moved;
     private long refused;
 
@@ -75,7 +77,7 @@ final class Balancer {
         this.settings = settings;
         this.events = events;
         this.thread = thread;
-        presences = new Presences(settings.delayNanos());
+        presences = new Presences(settings.delayNanos(), node.isDisposable());
     }
 
     /** Reads the current state, and begins the moves that are due. */
@@ -99,7 +101,7 @@ final class Balancer {
             nodes.forEach(one -> inSync.merge(one, 1, Integer::sum));
         }
         List<PartitionHost> hosts = presences.hosts(now, announced(), inSync, logs.size());
-        List<Partition> partitions = partitions(seen, serving, hosts);
+        List<Partition> partitions = partitions(seen, serving, hosts, rank -> rank);
         PartitionPlan plan = PartitionPlan.draw(partitions, hosts, Integer.MAX_VALUE);
         Set<PartitionPlan.Move> own = new HashSet<>();
         for (PartitionPlan.Move move : plan.moves()) {
@@ -117,7 +119,7 @@ final class Balancer {
         awaitedRuns
                 .keySet()
                 .retainAll(own.stream().map(PartitionPlan.Move::partition).toList());
-        TreeSet<NodeId> awaited = new TreeSet<>();
+        TreeSet<NodeId> awaited = plan.moves().isEmpty() ? slowBelowTheirShare(seen, serving, hosts) : new TreeSet<>();
         for (PartitionHost host : hosts) {
             if (host.presence() == Presence.AWAY) {
                 awaited.add(host.node());
@@ -137,6 +139,18 @@ final class Balancer {
         return status;
     }
 
+    /** Returns the nodes that would get partitions if they were not slow, as a new one with a cold JVM can be. */
+    private TreeSet<NodeId> slowBelowTheirShare(
+            List<@Nullable Configuration> seen, List<Set<NodeId>> serving, List<PartitionHost> hosts) {
+        TreeSet<NodeId> slow = new TreeSet<>();
+        if (hasSeenSlowNode) {
+            List<Partition> later = partitions(seen, serving, hosts, LeaderRanks::withoutSlowness);
+            PartitionPlan.draw(later, hosts, Integer.MAX_VALUE).moves().forEach(move -> slow.add(move.to()));
+            hasSeenSlowNode = false;
+        }
+        return slow;
+    }
+
     /**
      * Returns the nodes that are being drained. They are ranked after all others (R23), and therefore get no
      * partitions.
@@ -153,7 +167,7 @@ final class Balancer {
 
     /**
      * Returns the nodes that announce at least one of the partitions. This node is always included, whatever the store
-     * returns.
+     * returns. The store lists a killed node for some seconds, so a disposable one counts only while it is connected.
      */
     private SortedMap<NodeId, Presences.Traits> announced() {
         SortedMap<NodeId, Presences.Traits> announced = new TreeMap<>();
@@ -169,6 +183,10 @@ final class Balancer {
                     break;
                 }
             }
+        }
+        if (node.isDisposable()) {
+            List<NodeId> connected = NodeColours.connected(node);
+            announced.keySet().removeIf(other -> !other.equals(node.id()) && !connected.contains(other));
         }
         return announced;
     }
@@ -186,7 +204,10 @@ final class Balancer {
     }
 
     private List<Partition> partitions(
-            List<@Nullable Configuration> seen, List<Set<NodeId>> serving, List<PartitionHost> hosts) {
+            List<@Nullable Configuration> seen,
+            List<Set<NodeId>> serving,
+            List<PartitionHost> hosts,
+            IntUnaryOperator ranking) {
         Set<NodeId> ready = new HashSet<>();
         for (PartitionHost host : hosts) {
             if (host.presence() == Presence.READY) {
@@ -204,7 +225,7 @@ final class Balancer {
                     configuration == null
                             ? Optional.empty()
                             : Optional.of(move == null ? configuration.leader().node() : move.to()),
-                    candidates(logs.get(id), serving.get(id), ready)));
+                    candidates(logs.get(id), serving.get(id), ready, ranking)));
         }
         return partitions;
     }
@@ -213,12 +234,14 @@ final class Balancer {
      * Returns the in-sync nodes that are preferred as leaders (R23). With any other leader, the leadership would go
      * back.
      */
-    private Set<NodeId> candidates(ReplicatedLog log, Set<NodeId> serving, Collection<NodeId> ready) {
+    private Set<NodeId> candidates(
+            ReplicatedLog log, Set<NodeId> serving, Collection<NodeId> ready, IntUnaryOperator ranking) {
         SortedMap<NodeId, Integer> ranks = node.leaderRanks(log.group());
         Set<NodeId> best = new HashSet<>();
         int highest = Integer.MIN_VALUE;
         for (NodeId candidate : serving) {
-            int rank = ranks.getOrDefault(candidate, 0);
+            int rank = ranking.applyAsInt(ranks.getOrDefault(candidate, 0));
+            hasSeenSlowNode |= rank != LeaderRanks.withoutSlowness(rank);
             if (ready.contains(candidate) && rank >= highest) {
                 if (rank > highest) {
                     best.clear();

@@ -442,7 +442,7 @@ public final class Partitions implements AutoCloseable {
          * Sets how long to wait for an instance that was lost, or is not in sync everywhere yet, before the load is
          * balanced without it; default 30 s, up to a day. Its partitions are taken over at once in any case. Too small:
          * a restart moves the load twice; too big: after a loss, the instances that took over have more load for that
-         * time.
+         * time. A disposable instance that has ended is not awaited, because it never returns.
          */
         public Builder delay(Duration value) {
             delay = value;

@@ -13,17 +13,19 @@ import java.util.TreeSet;
  * Decides which hosts count as present. A host that is announced and in sync in every partition is
  * {@link Presence#READY}. One that was lost, is coming back or has just started is {@link Presence#AWAY} for the delay.
  * This avoids moves that would have to be undone when it is back. After the delay, an announced host gets the
- * partitions that it holds in sync, and one that is no longer announced gets nothing. Time is a parameter, and no clock
- * is read.
+ * partitions that it holds in sync, and one that is no longer announced gets nothing. A disposable host never returns,
+ * so it is awaited only while it is announced. Time is a parameter, and no clock is read.
  */
 final class Presences {
     private final long delayNanos;
+    private final boolean areDisposable;
     /** Since when each known host has been incomplete. Complete hosts are absent. */
     private final TreeMap<NodeId, Long> incompleteSince = new TreeMap<>();
 
     private final TreeSet<NodeId> known = new TreeSet<>();
 
-    Presences(long delayNanos) {
+    Presences(long delayNanos, boolean areDisposable) {
+        this.areDisposable = areDisposable;
         this.delayNanos = delayNanos;
     }
 
@@ -47,7 +49,8 @@ final class Presences {
             Presence presence = Presence.READY;
             if (traits != null && count == partitions) {
                 incompleteSince.remove(node);
-            } else if (nowNanos - incompleteSince.computeIfAbsent(node, first -> nowNanos) < delayNanos) {
+            } else if ((traits != null || !areDisposable)
+                    && nowNanos - incompleteSince.computeIfAbsent(node, first -> nowNanos) < delayNanos) {
                 presence = Presence.AWAY;
             } else if (traits == null && count == 0) {
                 known.remove(node);

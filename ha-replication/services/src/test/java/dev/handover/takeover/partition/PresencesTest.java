@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class PresencesTest {
-    private final Presences presences = new Presences(100);
+    private final Presences presences = new Presences(100, false);
 
     private Map<String, Presence> at(long nanos, List<String> announced, Map<String, Integer> inSync) {
         TreeMap<NodeId, Presences.Traits> traits = new TreeMap<>();

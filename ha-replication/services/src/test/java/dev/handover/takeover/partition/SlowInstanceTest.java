@@ -12,6 +12,7 @@ import dev.handover.takeover.partition.TestInstances.One;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,12 @@ class SlowInstanceTest {
                 return instances.load().equals(Map.of("b", 6, "c", 6));
             });
 
-            instances.awaitSettled();
+            Await.until(instances.withLoad("all await the slow instance"), () -> instances.running.values().stream()
+                    .map(one -> one.partitions().balance())
+                    .allMatch(balance -> balance.left() == 0
+                            && balance.underWay().isEmpty()
+                            && balance.awaited().equals(Set.of(slow.id()))));
+            assertThat(b.partitions().balance().settled()).isFalse();
             assertThat(instances.load()).isEqualTo(Map.of("b", 6, "c", 6));
             assertThat(slow.score().slow()).isTrue();
             assertThat(received).as("it gets nothing back").isEmpty();

@@ -78,6 +78,12 @@ public final class LeaderRanks {
         return rank > ZONE_BONUS + HIGHEST_PRIORITY;
     }
 
+    /** Returns the rank that a slow node has when it has recovered. That of a draining node is unchanged. */
+    public static int withoutSlowness(int rank) {
+        int own = isFavoured(rank) ? rank - FAVOUR : rank;
+        return own < -HIGHEST_PRIORITY && own >= SLOW - HIGHEST_PRIORITY ? rank - SLOW : rank;
+    }
+
     /** Returns the nodes that are slow or drain, given ranks without favours. */
     public static Set<NodeId> lowered(Map<NodeId, Integer> ranks) {
         Set<NodeId> lowered = new TreeSet<>(ranks.keySet());
