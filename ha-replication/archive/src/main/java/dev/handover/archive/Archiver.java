@@ -81,6 +81,8 @@ public final class Archiver implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
     /** When there last was something to archive. */
     private volatile long busyNanos;
+
+    private int busyGroups;
     /** Used only by the clock's thread. */
     private long trimmedNanos;
     /** Whether the groups of the last {@link #finish} could not be archived in time. */
@@ -221,15 +223,19 @@ public final class Archiver implements AutoCloseable {
             resources.memory().trim();
             trimmedNanos = now;
         }
+        int busy = 0;
         try {
             for (ScheduledGroup scheduled : groups.values()) {
+                scheduled.group.setBusyGroups(busyGroups);
                 scheduled.group.waitsFor(silence);
                 scheduled.group.checkStore(silentNanos);
                 advanceGroup(scheduled, now);
                 if (!scheduled.group.isQuiet()) {
                     busyNanos = now;
+                    busy++;
                 }
             }
+            busyGroups = busy;
         } catch (RejectedExecutionException e) {
             return ManagedThread.END; // the archiver was closed during this tick
         }

@@ -85,6 +85,7 @@ public final class GroupArchiver implements UploadProgress {
     private final AtomicBoolean isUnverified = new AtomicBoolean();
 
     private volatile boolean toldBehind;
+    private volatile int busyGroups;
 
     public GroupArchiver(
             ArchiveSource source,
@@ -257,6 +258,11 @@ public final class GroupArchiver implements UploadProgress {
         backoff.silence(value);
     }
 
+    /** Sets how many of the node's groups have something to upload or to watch. Any thread. */
+    public void setBusyGroups(int count) {
+        busyGroups = count;
+    }
+
     /** Uploads at once from now on, if this node uploads at all. */
     public boolean hurry() {
         boolean uploads = uploads();
@@ -394,8 +400,9 @@ public final class GroupArchiver implements UploadProgress {
         if (isChanged && source.isDisposable() && !isFinished()) {
             history.catchUp();
         }
-        boolean writesWait = history.isUrged() && configuration.leader().equals(source.self());
-        if (standby.pollStoreIfDue(rank, !backoff.failure().isEmpty(), writesWait)) {
+        boolean leads = configuration.leader().equals(source.self());
+        standby.pace(busyGroups, leads);
+        if (standby.pollStoreIfDue(rank, !backoff.failure().isEmpty(), leads && history.isUrged())) {
             uploading = new ActiveUpload(group, backoff, history, true);
             return 0;
         }
