@@ -47,12 +47,12 @@ import org.slf4j.Logger;
  * do not call it on the node's own threads. In a state machine, and in a dependent stage of one of the node's futures,
  * it returns false at once, and the mistake is logged.
  *
- * <p>For {@link #listen}, {@link #runWhileLeading} and the runs of jobs, the leadership is confirmed eight times per
- * failure time-out. It is {@link Leadership.Unsure} after 2 s without a confirmation, or after twice that time-out if
+ * <p>For {@link #listen}, {@link #runWhileLeading} and the runs of jobs, a read confirms the beginning of a term.
+ * The heartbeats of the in-sync replicas confirm it from then on, and further reads if one of them is silent.
+ * It is {@link Leadership.Unsure} after 2 s without a confirmation, or after twice that time-out if
  * that is longer. So the pause of another replica interrupts no work. But replicas replace a silent leader after one
  * time-out, and neither a failover nor a transfer waits for its work. Call {@code isValid()} between steps, and pass
- * the epoch to resources that must not be written twice ({@code dev.handover.fencing}). A group with a listener is
- * never idle (R21).
+ * the epoch to resources that must not be written twice ({@code dev.handover.fencing}).
  *
  * <p>Methods may be called from any thread. Closing a registration, the log or the node ends the registration's
  * threads; closing twice has no effect.
@@ -240,6 +240,11 @@ public final class GroupLeadership implements LeadershipSource, Environment.Hold
 
     long failureTimeoutNanos() {
         return resolved().failureTimeout.toNanos();
+    }
+
+    /** Returns how long ago this leader had heard all members, as it was found after the previous call. */
+    long sinceContactNanos() {
+        return resolved().work.sinceContactNanos();
     }
 
     /** Returns for how long that term is certain without a read; 0 if it is not. */

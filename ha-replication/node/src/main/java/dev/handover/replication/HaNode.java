@@ -23,6 +23,7 @@ import dev.handover.replication.internal.extensions.ArchiveExtension;
 import dev.handover.replication.internal.extensions.ContinuityExtension;
 import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.internal.outbox.OutboxParts;
+import dev.handover.replication.internal.replica.LeaderContact;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.site.ReplicaSite;
 import dev.handover.replication.internal.state.NoStateMachine;
@@ -149,6 +150,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
         }
         Replica replica = runtime.membership().join(group, stateMachine);
         replica.shutdown().leaderWork().holdBackWhile(() -> runtime.colours().whyJobWaits(group));
+        replica.shutdown().leaderWork().setContactAge(new LeaderContact(replica)::ageNanos);
         LocalLog log = new LocalLog(runtime, replica, stateMachine);
         replica.appliedState().outbox().connect(new OutboxLink(replica, log.leadership()));
         logs.values().removeIf(LocalLog::hasEnded);

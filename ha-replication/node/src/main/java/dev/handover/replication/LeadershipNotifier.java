@@ -17,8 +17,10 @@ import org.slf4j.Logger;
  * Has the leadership of a group confirmed repeatedly, and notifies one listener of the result. Uses its own thread,
  * from start to close. Jobs, tasks and the application's listeners all learn from it when their work must end.
  *
- * <p>With a patience, the leadership lasts as long as the pledges, after which a successor begins. Without one, only
- * reads confirm it, and they wait for every slow follower. The listener then learns of a doubt only if it lasts.
+ * <p>With a patience, the leadership lasts as long as the pledges, after which a successor begins. Without one, a
+ * read confirms its beginning, and it lasts while the leader hears all members. That needs no message of its own, so an
+ * idle group can rest. When a member falls silent, reads confirm it again, and they wait for every slow follower. The
+ * listener then learns of a doubt only if it lasts.
  */
 final class LeadershipNotifier implements Registration {
     private static final Logger LOG = Loggers.of(LeadershipNotifier.class);
@@ -27,6 +29,9 @@ final class LeadershipNotifier implements Registration {
     private static final long SHORTEST_DOUBT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long LOST_PLEDGE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Pledges are checked when they expire. Checks before that only find a lost one, which has a grace anyway. */
+    private static final long PLEDGE_CHECK_NANOS = LOST_PLEDGE_NANOS / 4;
+
     private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** A confirmation that was requested. It is awaited at most until {@code untilNanos}. */
@@ -119,7 +124,11 @@ final class LeadershipNotifier implements Registration {
                 confirmedNanos = nowNanos - Math.max(0, validityNanos() - believedNanos); // ends with the belief
                 pledgedUntilNanos = nowNanos + believedNanos;
                 notifyListener(leading);
-                nextNanos = nowNanos + Math.min(believedNanos, intervalNanos());
+                nextNanos = nowNanos + Math.min(believedNanos, Math.max(intervalNanos(), PLEDGE_CHECK_NANOS));
+                return;
+            } else if (isConfirmedByContact(leading, nowNanos)) {
+                long periodNanos = leadership.failureTimeoutNanos() / 2;
+                nextNanos = nowNanos + periodNanos - Math.floorMod(nowNanos, periodNanos); // all groups together
                 return;
             }
             long until = answerDue(leading, nowNanos);
@@ -129,8 +138,17 @@ final class LeadershipNotifier implements Registration {
         } else {
             doubtEndNanos = null;
             notifyListener(known);
-            nextNanos = environment.nanoTime() + intervalNanos();
+            boolean follows = known instanceof Leadership.Following; // ends with a status, which wakes this thread
+            nextNanos = environment.nanoTime() + (follows ? 2 * leadership.failureTimeoutNanos() : intervalNanos());
         }
+    }
+
+    private boolean isConfirmedByContact(Leadership.Leading leading, long nowNanos) {
+        if (!leadership.patience().isZero() || !leading.equals(told) || doubtEndNanos != null) {
+            return false;
+        }
+        confirmedNanos = nowNanos - Math.min(nowNanos - confirmedNanos, leadership.sinceContactNanos());
+        return nowNanos - confirmedNanos < leadership.failureTimeoutNanos() / 8 * 7;
     }
 
     private long intervalNanos() {
@@ -148,7 +166,10 @@ final class LeadershipNotifier implements Registration {
 
     private long answerDue(Leadership.Leading leading, long nowNanos) {
         if (leadership.patience().isZero()) {
-            return doubtEndNanos != null ? doubtEndNanos : nowNanos + longestDoubtNanos() / 2;
+            // The doubt began with the last confirmation, but a pause of this process does not count.
+            long doubtedNanos = Math.min(nowNanos - confirmedNanos, leadership.failureTimeoutNanos());
+            long sinceNanos = leading.equals(told) ? nowNanos - doubtedNanos : nowNanos;
+            return doubtEndNanos != null ? doubtEndNanos : sinceNanos + longestDoubtNanos() / 2;
         }
         return confirmedEpoch == leading.epoch() ? confirmationDue(nowNanos) : nowNanos + validityNanos();
     }
@@ -159,8 +180,7 @@ final class LeadershipNotifier implements Registration {
             return false;
         }
         if (doubtEndNanos == null) {
-            long halfNanos = longestDoubtNanos() / 2;
-            doubtEndNanos = nowNanos + halfNanos + Math.max(0, halfNanos - (nowNanos - failed.askedNanos));
+            doubtEndNanos = nowNanos + longestDoubtNanos() / 2 + Math.max(0, failed.untilNanos - nowNanos);
         }
         return doubtEndNanos - nowNanos > 0;
     }

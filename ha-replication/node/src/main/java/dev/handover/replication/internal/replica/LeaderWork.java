@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,6 +35,7 @@ public final class LeaderWork {
     private final Set<Object> calls = ConcurrentHashMap.newKeySet();
     private final JobLease lease;
     private volatile Supplier<@Nullable String> heldBack = () -> null;
+    private volatile LongSupplier contactAge = () -> Long.MAX_VALUE;
     private volatile boolean tasksEnded;
     private volatile boolean listenersEnded;
 
@@ -51,6 +53,15 @@ public final class LeaderWork {
     /** Returns why the application must not work although the replica leads; null if it may. */
     public @Nullable String whyHeldBack() {
         return heldBack.get();
+    }
+
+    public void setContactAge(LongSupplier nanos) {
+        contactAge = nanos;
+    }
+
+    /** Returns how long ago the leader had heard all members; see {@code LeaderContact}. */
+    public long sinceContactNanos() {
+        return contactAge.getAsLong();
     }
 
     public JobLease lease() {

@@ -75,4 +75,9 @@ public final class SnapshotExchange {
     public void stopSending() {
         thread.run(transfer::stopSending);
     }
+
+    /** Returns the status of the protocol core, which only the event loop may read. */
+    public ReplicaStatus core() {
+        return core;
+    }
 }
