@@ -53,13 +53,14 @@ class ManualShellLinesTest {
     }
 
     @Test
-    void shouldCreateCertificatesAndConvertAKeyOfAnotherFormat() throws Exception {
+    void shouldCreateCertificatesAndRemoveThePasswordOfAKey() throws Exception {
         Files.createSymbolicLink(directory.resolve("examples"), ProjectFiles.ROOT.resolve("examples"));
         shell(line("security.md", "examples/kv-server/make-certificates ")).succeed();
-        shell("openssl ec -in certs/a.key -out old.key").succeed();
+        shell("openssl ec -in certs/a.key -aes128 -passout pass:secret -out old.key")
+                .succeed();
         assertThatThrownBy(() -> tls("a", "old.key")).hasMessageContaining("openssl pkcs8");
 
-        shell(line("security.md", "openssl pkcs8 ")).succeed();
+        shell(line("security.md", "openssl pkcs8 ") + " -passin pass:secret").succeed();
 
         assertThat(tls("a", "new.key").context()).isNotNull();
         assertThat(tls("ha-admin", "certs/ha-admin.key").context()).isNotNull();

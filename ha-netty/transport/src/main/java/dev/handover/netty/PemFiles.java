@@ -2,6 +2,7 @@ package dev.handover.netty;
 
 import dev.handover.io.internal.TextFiles;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -22,9 +24,12 @@ import java.util.stream.Collectors;
 /** Reads certificates and keys in PEM format (RFC 7468). */
 final class PemFiles {
     private static final Pattern PRIVATE_KEY =
-            Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
+            Pattern.compile("-----BEGIN (RSA |EC |)PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END \\1PRIVATE KEY-----");
     private static final String REMEDY =
-            "; expected is PKCS #8 in PEM format without a password (BEGIN PRIVATE KEY): openssl pkcs8 -topk8 -nocrypt";
+            "; expected is PKCS #8, PKCS #1 or SEC 1 in PEM format without a password: openssl pkcs8 -topk8 -nocrypt";
+    private static final int SEQUENCE = 0x30;
+    private static final int OCTET_STRING = 4;
+    private static final byte[] VERSION_0 = {2, 1, 0};
 
     private PemFiles() {}
 
@@ -83,7 +88,8 @@ final class PemFiles {
             throw new IOException("private key " + file + " is not understood" + REMEDY);
         }
         try {
-            byte[] encoded = Base64.getMimeDecoder().decode(matcher.group(1));
+            byte[] key = Base64.getMimeDecoder().decode(matcher.group(2));
+            byte[] encoded = matcher.group(1).isEmpty() ? key : toPkcs8(key, certified.getEncoded());
             return KeyFactory.getInstance(certified.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(encoded));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new IOException(
@@ -91,5 +97,28 @@ final class PemFiles {
                             + ", of which the certificate is: " + e.getMessage() + REMEDY,
                     e);
         }
+    }
+
+    /**
+     * Wraps a key in PKCS #1 or SEC 1, which the JDK cannot read. PKCS #8 adds only a version and the identifier of the
+     * algorithm. The encoded public key is a sequence that begins with the same identifier, which has under 128 bytes.
+     */
+    private static byte[] toPkcs8(byte[] key, byte[] publicKey) {
+        int start = 2 + (publicKey[1] < 0 ? publicKey[1] & 0x7f : 0);
+        byte[] algorithm = Arrays.copyOfRange(publicKey, start, start + 2 + publicKey[start + 1]);
+        return der(SEQUENCE, VERSION_0, algorithm, der(OCTET_STRING, key));
+    }
+
+    /** Returns a DER value of less than 64 KiB: its tag, its length in the shortest form, and its parts. */
+    private static byte[] der(int tag, byte[]... parts) {
+        int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.write(tag);
+        if (length > 0x7f) {
+            out.writeBytes(length > 0xff ? new byte[] {(byte) 0x82, (byte) (length >> 8)} : new byte[] {(byte) 0x81});
+        }
+        out.write(length);
+        Arrays.stream(parts).forEach(out::writeBytes);
+        return out.toByteArray();
     }
 }

@@ -44,6 +44,9 @@ final class Tls implements Renewable {
     static final String SPOKEN_HERE =
             "this node speaks TLS, the other side does not: switch it on for all nodes or for none";
 
+    private static final String FOR_DISPOSABLE = ". Disposable nodes have generated ids, so give all of them the same"
+            + " certificate, and call check(TlsOptions.PeerCheck.SHARED) on their TlsOptions";
+
     /** The options and contexts for new connections. */
     private record InUse(TlsOptions options, SslContext client, SslContext server) {}
 
@@ -125,7 +128,8 @@ final class Tls implements Renewable {
         String name = node.isTool() ? NodeId.TOOL : node.value();
         if (invalid == null && check == TlsOptions.PeerCheck.NODE && !names(certificate, name)) {
             return which(certificate) + " does not name node " + name
-                    + ", neither as DNS name nor as common name: give each node a certificate of its own";
+                    + ", neither as DNS name nor as common name: give each node a certificate of its own"
+                    + (node.isTool() ? "" : FOR_DISPOSABLE);
         }
         if (invalid == null && check == TlsOptions.PeerCheck.SHARED) {
             String shared = sharedName(options.own());

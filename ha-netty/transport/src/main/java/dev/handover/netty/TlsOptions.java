@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * Mutual TLS between nodes, with the JDK's implementation of the versions 1.3 and 1.2:
  *
  * <pre>{@code
- * TlsOptions tls = TlsOptions.pem(Path.of("a.crt"), Path.of("a.key"), Path.of("ca.crt"));
- * NettyTransport.builder("10.0.0.1", 7101).tls(tls).build()
+ * TlsOptions tls = TlsOptions.pem(Path.of("tls.crt"), Path.of("tls.key"), Path.of("ca.crt"))
+ *         .check(TlsOptions.PeerCheck.SHARED); // omit this if each node has a certificate that names its id
+ * NettyTransport.builder().port(7101).tls(tls).build()
  * }</pre>
  *
  * <p>Both sides of every connection present a valid certificate that an authority trusted by the other side has signed;
@@ -90,8 +91,8 @@ public final class TlsOptions {
      * Returns options with files in PEM format.
      *
      * @param certificates this node's certificate, followed by those of intermediate authorities
-     * @param privateKey its private key, PKCS #8 without a password ({@code BEGIN PRIVATE KEY}); only this process's
-     *     user should be able to read it
+     * @param privateKey its private key, in PKCS #8, PKCS #1 or SEC 1 and without a password; only this process's user
+     *     should be able to read it
      * @param trusted certificates of the authorities that have signed the other nodes' certificates
      * @throws IOException if a file cannot be read or has other content; the message names the file
      */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Tier;
+import dev.handover.harness.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,6 +15,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Key stores and trust stores, and what is said of those that do not do. */
 @Tag(Tier.SYSTEM)
@@ -73,6 +76,22 @@ class TlsOptionsTest {
                         TlsOptions.keyStores(key, keyPassword.toCharArray(), trusted, trustPassword.toCharArray()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(says);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rsa:2048", "ec -pkeyopt ec_paramgen_curve:P-256", "ec -pkeyopt ec_paramgen_curve:P-521"})
+    void shouldReadKeysInPkcs1AndSec1OnlyWithTheirCertificate(String kind, @TempDir Path files) throws Exception {
+        for (String name : List.of("own", "other")) {
+            String script = "openssl req -x509 -newkey %s -nodes -subj /CN=a -keyout key -out %s.crt"
+                    + " && openssl pkey -in key -traditional -out %s.key";
+            Program.bash(script.formatted(kind, name, name)).in(files).succeed();
+        }
+        Path own = files.resolve("own.crt");
+        assertThat(files.resolve("own.key")).content().containsPattern("BEGIN (RSA|EC) PRIVATE KEY");
+
+        assertThat(TlsOptions.pem(own, files.resolve("own.key"), own).server()).isNotNull();
+        assertThatThrownBy(() -> TlsOptions.pem(own, files.resolve("other.key"), own))
+                .hasMessageContaining("is not that of the first certificate");
     }
 
     @Test

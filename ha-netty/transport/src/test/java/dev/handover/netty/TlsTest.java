@@ -366,7 +366,8 @@ class TlsTest {
             b.transport.renew(certificates.options("b2"));
             assertThat(shown(b)).isEqualTo("CN=b,O=Second");
             assertThatThrownBy(() -> b.transport.renew(certificates.options("a")))
-                    .hasMessageContaining("does not name node b");
+                    .hasMessageContaining("does not name node b")
+                    .hasMessageContaining("check(TlsOptions.PeerCheck.SHARED)");
             assertThat(a.count("disconnected")).isZero();
             assertThat(a.send(b, new Ack(1, 1, 1))).isTrue();
             b.awaitMessages(1);

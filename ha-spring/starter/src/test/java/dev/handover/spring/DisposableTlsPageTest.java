@@ -53,15 +53,29 @@ class DisposableTlsPageTest {
 
     @Test
     @Timeout(120)
+    void shouldShareAMapOverTheTransportOfTheFirstSnippet() throws Exception {
+        String statements = PageSource.block("operations/security.md", "java", "import ")
+                .replaceAll("import .*", "")
+                .replace("builder().port(7101)", "builder(\"127.0.0.1\", port)");
+        shareAMap("@Bean Transport transport(@Value(\"${handover.transport.port}\") int port) throws IOException {"
+                + statements + "return transport; }");
+    }
+
+    @Test
+    @Timeout(120)
     void shouldShareAMapOverTls() throws Exception {
-        String bean = PageSource.block("operations/security.md", "java", "@Bean\nTransport")
+        shareAMap(PageSource.block("operations/security.md", "java", "@Bean\nTransport"));
+    }
+
+    private void shareAMap(String beanOfPage) throws Exception {
+        String bean = beanOfPage
                 .replace("/etc/tls/tls.crt", literal(CERTIFICATE))
                 .replace("/etc/tls/tls.key", literal(KEY))
                 .replace("/etc/tls/ca.crt", literal(CERTIFICATE))
                 .replace(".shop.pod.cluster.local", "");
         Path classes = PageSource.compile(directory, "Secured.java", SURROUNDINGS.formatted(bean));
         JdbcDataSource database = new JdbcDataSource();
-        database.setURL("jdbc:h2:mem:disposabletls;DB_CLOSE_DELAY=-1");
+        database.setURL("jdbc:h2:mem:" + directory.getFileName() + ";DB_CLOSE_DELAY=-1");
         int port = FreePort.next();
 
         try (URLClassLoader loader =

@@ -143,7 +143,7 @@ record Options(
               --ops-tls yes|no        yes: they do so over TLS, with the certificate below, which then names this host as well; default no
               --tls-certificate FILE  this node's certificate in PEM format, which names it: mutual TLS between the nodes, on all of
                                       them or on none. Redis clients are not part of it
-              --tls-key FILE          its private key, PKCS #8 without a password
+              --tls-key FILE          its private key, PEM without a password
               --tls-trust FILE        certificates of the authorities that have signed the nodes' certificates
               --archive STORE         where the group is archived continuously, such as file:/mnt/backup or
                                       s3://bucket/prefix; the same on all nodes
