@@ -3,9 +3,15 @@ package dev.handover.examples.sharded;
 import dev.handover.CommandRejectedException;
 import dev.handover.replication.Command;
 import dev.handover.replication.StateMachine;
+import dev.handover.replication.StateSnapshot;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The state of one partition, which is a counter for each of its keys. The command {@code KEY N} increments the counter
@@ -41,6 +47,30 @@ final class Counters implements StateMachine {
     @Override
     public byte[] query(byte[] key) {
         return bytes(String.valueOf(counters.getOrDefault(text(key), 0L)));
+    }
+
+    @Override
+    public StateSnapshot snapshot() {
+        Map<String, Long> copy = new TreeMap<>(counters); // commands continue while the snapshot is written
+        return (StateSnapshot.Handle) out -> {
+            DataOutputStream data = new DataOutputStream(out);
+            data.writeInt(copy.size());
+            for (Map.Entry<String, Long> counter : copy.entrySet()) {
+                byte[] key = bytes(counter.getKey());
+                data.writeInt(key.length);
+                data.write(key);
+                data.writeLong(counter.getValue());
+            }
+        };
+    }
+
+    @Override
+    public void restore(InputStream in) throws IOException {
+        DataInputStream data = new DataInputStream(in);
+        counters.clear();
+        for (int left = data.readInt(); left > 0; left--) {
+            counters.put(text(data.readNBytes(data.readInt())), data.readLong());
+        }
     }
 
     static String text(byte[] bytes) {

@@ -35,8 +35,8 @@ public final class ShardedCounter {
 
     /**
      * Runs the example. The arguments are the number of clients (default 8) and the time in milliseconds for which the
-     * others wait for a killed instance (default 3000). The exit code is 0 if every counter has the value that its
-     * client was told.
+     * others wait for a new instance to get in sync (default 3000). The exit code is 0 if every counter has the value
+     * that its client was told.
      */
     public static void main(String[] arguments) throws Exception {
         int clients = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 8;
@@ -68,7 +68,7 @@ public final class ShardedCounter {
             long killMillis = millisSince(start);
             print("b was killed: every partition written to again after " + killMillis + " ms", instances);
             awaitShared(instances);
-            print("it was not back after " + delayMillis + " ms: the load is shared by the others", instances);
+            print("the load is shared by the others", instances);
 
             long growMillis = 0;
             for (String comer : comers) {

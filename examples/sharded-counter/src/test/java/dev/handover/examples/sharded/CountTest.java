@@ -6,11 +6,31 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.CommandRejectedException;
 import dev.handover.replication.Command;
+import dev.handover.replication.StateSnapshot;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CountTest {
+    @Test
+    void shouldRestoreTheStateAtTheTimeOfTheSnapshot() throws IOException {
+        Counters counters = new Counters();
+        counters.apply(new Command(1, 1, 0, Counters.bytes("early 1")));
+        StateSnapshot.Handle snapshot = (StateSnapshot.Handle) counters.snapshot();
+        counters.apply(new Command(2, 1, 0, Counters.bytes("late 1")));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        snapshot.write(out);
+
+        counters.restore(new ByteArrayInputStream(out.toByteArray()));
+
+        assertThat(Counters.text(counters.query(Counters.bytes("early")))).isEqualTo("1");
+        assertThat(Counters.text(counters.query(Counters.bytes("late")))).isEqualTo("0");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"key/1", "k-\u00fc.7/999999999999999999"})
     void shouldTakeWhatTheCountersCanApply(String path) {
