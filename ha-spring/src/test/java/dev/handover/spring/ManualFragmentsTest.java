@@ -50,7 +50,7 @@ class ManualFragmentsTest {
             new Reader("StartPageIT", "start/spring-boot.md", "@Component\nclass Billing"),
             new Reader("SharedPageTest", "start/spring-boot.md", "record Price"),
             new Reader("NightlyJobPageIT", "guides/jobs.md", "@Component\nclass Billing {\n    private final Bills"),
-            new Reader("PartitionJobsTest", "guides/partitions.md", "@Component\nclass Shipping"),
+            new Reader("PartitionJobsTest", "guides/partitions.md", "import dev.handover.replication.HaNode;"),
             new Reader("ReadmeStepsIT", "../README.md", "@RestController\nclass Stock"),
             new Reader("ColouredWorkTest", "guides/consumers.md", "@Configuration\nclass Polling"),
             new Reader("ReleasePipelineTest", "guides/blue-green-setup.md", "import "),
@@ -84,6 +84,8 @@ class ManualFragmentsTest {
             "assertThat(List.of(tea, Await.get(later))).containsOnly(7);",
             "new JdbcFence",
             "Await.get(billed); Await.until(\"the commit\", () -> fence.highest() > 0);",
+            "new PartitionMetrics",
+            "assertThat(registry.find(\"handover.partitions.led\").gauge()).isNotNull();",
             ".proofs()",
             "assertThat(Continuity.of(node).proofs()).isNotEmpty();",
             ".continuityTargets(",
@@ -106,6 +108,7 @@ class ManualFragmentsTest {
             import dev.handover.ops.*;
             import dev.handover.replication.*;
             import dev.handover.takeover.bluegreen.*;
+            import dev.handover.takeover.partition.Partitions;
             import io.micrometer.core.instrument.MeterRegistry;
             import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
             import java.nio.file.Path;
@@ -142,7 +145,12 @@ class ManualFragmentsTest {
 
                 final HaNode node;
                 final ReplicatedLog log;
-                public Fragments(HaNode node, ReplicatedLog log) { this.node = node; this.log = log; }
+                final Partitions partitions;
+                public Fragments(HaNode node, ReplicatedLog log) {
+                    this.node = node;
+                    this.log = log;
+                    partitions = Partitions.builder(node, "parcels", 1).withoutState().start();
+                }
             """;
 
     @TempDir

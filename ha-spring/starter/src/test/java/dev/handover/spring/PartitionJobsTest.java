@@ -230,17 +230,8 @@ class PartitionJobsTest {
     @Tag(Tier.SYSTEM)
     @ExtendWith(OutputCaptureExtension.class)
     void shouldRunTheJobOfTheGuide(CapturedOutput output) throws Exception {
-        String imports =
-                """
-                package dev.handover.spring;
-                import dev.handover.replication.HaNode;
-                import dev.handover.takeover.partition.Partitions;
-                import org.springframework.context.annotation.Bean;
-                import org.springframework.scheduling.annotation.Scheduled;
-                import org.springframework.stereotype.Component;
-                """;
-        Path classes = PageSource.compile(
-                directory, "Shipping.java", imports + PageSource.block("guides/partitions.md", "java", "@Component"));
+        String source = PageSource.block("guides/partitions.md", "java", "import dev.handover.replication.HaNode;");
+        Path classes = PageSource.compile(directory, "Shipping.java", "package dev.handover.spring;" + source);
         byte[] code = Files.readAllBytes(classes.resolve("dev/handover/spring/Shipping.class"));
         start("a", Scheduling.class, MethodHandles.lookup().defineClass(code));
         Await.until("all eight have run", () -> IntStream.range(0, 8)

@@ -52,7 +52,7 @@ class ManualProgramsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"guides/commands-and-reads.md, '(?ms)^1$.*^6$'", "guides/partitions.md, '(?m)^1 in '"})
+    @CsvSource("guides/commands-and-reads.md, '(?ms)^1$.*^6$'")
     void shouldPrintWhatThePageSays(String page, String printed) {
         Listing program = programs(ProjectFiles.ROOT.resolve("docs").resolve(page))
                 .findFirst()

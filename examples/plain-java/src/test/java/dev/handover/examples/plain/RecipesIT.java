@@ -111,6 +111,7 @@ class RecipesIT {
         "Election, operations/zookeeper.md",
         "NightlyJob, guides/jobs.md",
         "TicketCounter, guides/state-machines.md",
+        "PageViews, guides/partitions.md",
         "GuardedCall, guides/guards.md",
         "BlueGreenShop, guides/blue-green-setup.md"
     })
@@ -166,6 +167,20 @@ class RecipesIT {
         next("c: sold ticket \\d+");
 
         assertThat(lines(0, ".: sold ticket \\d+")).map(RecipesIT::lastWord).doesNotHaveDuplicates();
+    }
+
+    @Test
+    @Tag(Tier.EXTENDED)
+    void shouldShareThePartitionsOfAKilledInstanceAndCountOn() throws IOException {
+        start("PageViews");
+        List.of("a", "b", "c").forEach(name -> next(name + ": leads 4, view \\d+ of /page/\\d"));
+
+        signal("KILL", "a");
+
+        List.of("b", "c").forEach(name -> next(name + ": leads 6, view \\d+ of /page/0"));
+        assertThat(lines(0, ".: leads \\d+, view .*"))
+                .map(line -> line.substring(line.indexOf("view")))
+                .doesNotHaveDuplicates();
     }
 
     @Test
