@@ -101,6 +101,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
             channel.pipeline()
                     .addLast(tls.handler(
                             channel,
+                            hub.handshakes(),
                             target == null ? null : target.getHostString(),
                             target == null ? 0 : target.getPort()));
         }
@@ -172,10 +173,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
             drop();
             return;
         }
-        timer = schedule(
-                () -> close(
-                        "the handshake was not finished within " + hub.options().handshakeTimeout()),
-                hub.options().handshakeTimeout().toNanos());
+        timer = schedule(this::timedOut, hub.options().handshakeTimeout().toNanos());
         if (dialled != null) {
             dialled.dial().active(this);
         }
@@ -187,6 +185,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
         } else if (dialled != null) {
             greet(dialled.id());
         }
+    }
+
+    private void timedOut() {
+        String reason = "the handshake was not finished within " + hub.options().handshakeTimeout();
+        if (dialled != null) { // an accepted connection may be a port check
+            hub.handshakeTimedOut(dialled.id(), reason);
+        }
+        close(reason);
     }
 
     private void drop() {

@@ -195,7 +195,7 @@ final class Dial {
             pause = hub.loop()
                     .schedule(
                             () -> unresolved(mine),
-                            hub.options().handshakeTimeout().toNanos(),
+                            hub.options().connectTimeout().toNanos(),
                             TimeUnit.NANOSECONDS);
             hub.resolve(to, resolved -> {
                 if (attempt == mine) {

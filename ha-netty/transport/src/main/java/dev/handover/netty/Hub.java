@@ -22,6 +22,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -40,6 +42,9 @@ final class Hub {
     /** The same maximum while few file descriptors are left. */
     private static final int FEW_HANDSHAKES = 8;
 
+    /** Two, so that one slow check of a certificate does not keep all other peers waiting. */
+    private static final int HANDSHAKE_THREADS = 2;
+
     private final NodeId self;
     private final Options options;
     private final @Nullable Tls tls;
@@ -48,6 +53,7 @@ final class Hub {
     private final EventLoop loop;
     private final Bootstrap dialer;
     private final Resolver resolver;
+    private final ExecutorService handshakes;
     private final GuardedListener listener;
     private final ConcurrentHashMap<NodeId, SendQueue> outboxes = new ConcurrentHashMap<>();
     private final Map<NodeId, Peer> peers = new TreeMap<>();
@@ -74,6 +80,7 @@ final class Hub {
         this.dialer = dialer;
         this.listener = listener;
         resolver = new Resolver(self + "-resolver");
+        handshakes = HelperThreads.create(self + "-handshake", HANDSHAKE_THREADS);
     }
 
     /** Returns the outbox for messages to the peer; null while there is no connection. May be called by any thread. */
@@ -90,6 +97,11 @@ final class Hub {
     @Nullable
     Tls tls() {
         return tls;
+    }
+
+    /** Returns the threads that compute the handshakes of TLS. */
+    Executor handshakes() {
+        return handshakes;
     }
 
     /** Returns null if peers need not prove a secret. */
@@ -230,6 +242,17 @@ final class Hub {
         }
     }
 
+    void handshakeTimedOut(NodeId peer, String reason) {
+        if (logGate.opens("handshake " + peer, System.nanoTime())) {
+            LOG.warn(
+                    "{}: no connection with {}: {}. One of the two hangs, or lacks processor time. Raise its CPU limit,"
+                            + " or handshakeTimeout of NettyTransport.Builder on both",
+                    self,
+                    peer,
+                    reason);
+        }
+    }
+
     void refused(NodeId peer) {
         LOG.debug("{}: nobody listens at the address of {}", self, peer);
         listener.refused(peer);
@@ -303,14 +326,14 @@ final class Hub {
             return false;
         }
         if (connection.dialled() == null) {
-            long handshakes = connections.stream()
+            long unfinished = connections.stream()
                     .filter(c -> !c.isStanding() && c.dialled() == null)
                     .count();
-            if (handshakes >= MAX_HANDSHAKES && !closeOldestUnproven()) {
+            if (unfinished >= MAX_HANDSHAKES && !closeOldestUnproven()) {
                 stranger(connection.channel(), "more than " + MAX_HANDSHAKES + " unfinished handshakes");
                 return false;
             }
-            if (handshakes >= FEW_HANDSHAKES && !OpenFiles.hasRoomForConnection()) {
+            if (unfinished >= FEW_HANDSHAKES && !OpenFiles.hasRoomForConnection()) {
                 stranger(connection.channel(), "few file descriptors are left" + OpenFiles.remedy());
                 return false;
             }
@@ -485,6 +508,7 @@ final class Hub {
     List<Channel> closeConnections() {
         closing = true;
         resolver.close();
+        handshakes.shutdown();
         peers.values().forEach(peer -> peer.dial().stop(null));
         List<Channel> channels = new ArrayList<>();
         for (Connection connection : List.copyOf(connections)) {

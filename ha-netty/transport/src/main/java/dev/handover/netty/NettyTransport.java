@@ -234,7 +234,7 @@ public final class NettyTransport implements Transport, Expiring {
                 .channelFactory(backend::newSocket)
                 .disableResolver()
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
-                        options.handshakeTimeout().toMillis())
+                        options.connectTimeout().toMillis())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
                 .option(RECEIVE_BUFFERS, receiveBuffers())
@@ -286,7 +286,7 @@ public final class NettyTransport implements Transport, Expiring {
             found.complete(false);
         }
         return Timers.SHARED.completeOnTimeout(
-                found, false, 2 * options.handshakeTimeout().toNanos(), TimeUnit.NANOSECONDS);
+                found, false, 2 * options.connectTimeout().toNanos(), TimeUnit.NANOSECONDS);
     }
 
     @Override
@@ -297,7 +297,7 @@ public final class NettyTransport implements Transport, Expiring {
             found.complete(Optional.empty());
         }
         return Timers.SHARED.completeOnTimeout(
-                found, Optional.empty(), 2 * options.handshakeTimeout().toNanos(), TimeUnit.NANOSECONDS);
+                found, Optional.empty(), 2 * options.connectTimeout().toNanos(), TimeUnit.NANOSECONDS);
     }
 
     @Override
@@ -521,6 +521,7 @@ public final class NettyTransport implements Transport, Expiring {
         private int maxFrameBytes = 16 << 20;
         private long maxQueuedBytes = 64L << 20;
         private Duration handshakeTimeout = Duration.ofSeconds(2);
+        private Duration tlsHandshakeTimeout = Duration.ofSeconds(30);
         private Duration silenceTimeout = Duration.ofSeconds(5);
         private Duration firstRedial = Duration.ofMillis(1);
         private Duration maxRedial = Duration.ofMillis(250);
@@ -571,11 +572,12 @@ public final class NettyTransport implements Transport, Expiring {
         }
 
         /**
-         * Sets the time-out for connecting, and again for the handshake after it; default 2 s, at most 60 s. Too small:
-         * busy nodes cannot connect to each other.
+         * Sets the time-out for connecting, and again for the handshake after it; at most 60 s. The default is 2 s,
+         * and 30 s for a handshake with TLS. Too small: busy nodes cannot connect to each other.
          */
         public Builder handshakeTimeout(Duration timeout) {
             handshakeTimeout = timeout;
+            tlsHandshakeTimeout = timeout;
             return this;
         }
 
@@ -666,6 +668,7 @@ public final class NettyTransport implements Transport, Expiring {
                     maxFrameBytes,
                     maxQueuedBytes,
                     handshakeTimeout,
+                    tls == null ? handshakeTimeout : tlsHandshakeTimeout,
                     silenceTimeout,
                     firstRedial,
                     maxRedial,

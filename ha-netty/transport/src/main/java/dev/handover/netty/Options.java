@@ -15,6 +15,7 @@ record Options(
         @Nullable InetSocketAddress advertised,
         int maxFrameBytes,
         long maxQueuedBytes,
+        Duration connectTimeout,
         Duration handshakeTimeout,
         Duration silenceTimeout,
         Duration firstRedial,

@@ -80,7 +80,8 @@ final class Probe extends ChannelInboundHandlerAdapter implements FrameDecoder.S
                     protected void initChannel(Channel channel) {
                         Tls tls = hub.tls();
                         if (tls != null) {
-                            channel.pipeline().addLast(tls.handler(channel, at.getHostString(), at.getPort()));
+                            channel.pipeline()
+                                    .addLast(tls.handler(channel, hub.handshakes(), at.getHostString(), at.getPort()));
                         }
                         channel.pipeline().addLast(probe.decoder, probe);
                     }

@@ -1,10 +1,8 @@
 package dev.handover.netty;
 
 import java.net.InetSocketAddress;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -12,19 +10,13 @@ import java.util.function.Consumer;
  * the threads exist only while there is something to resolve.
  */
 final class Resolver {
-    private static final int MAX_WAITING = 256;
+
     private static final int THREADS = 8;
 
     private final ThreadPoolExecutor executor;
 
     Resolver(String threadName) {
-        executor = new ThreadPoolExecutor(
-                THREADS, THREADS, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_WAITING), task -> {
-                    Thread thread = new Thread(task, threadName);
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        executor.allowCoreThreadTimeOut(true);
+        executor = HelperThreads.create(threadName, THREADS);
     }
 
     /** Calls back on one of the resolver's threads. If the name is unknown, the address is still unresolved. */

@@ -17,9 +17,11 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.Executor;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
@@ -99,10 +101,11 @@ final class Tls implements Renewable {
      * Returns the handler in front of all others of a new connection. Takes the name that was dialled, or null for an
      * accepted connection.
      */
-    SslHandler handler(Channel channel, @Nullable String dialled, int port) {
-        SslHandler handler = dialled == null
-                ? inUse.server().newHandler(channel.alloc())
-                : inUse.client().newHandler(channel.alloc(), dialled, port);
+    SslHandler handler(Channel channel, Executor handshakes, @Nullable String dialled, int port) {
+        SSLEngine engine = dialled == null
+                ? inUse.server().newEngine(channel.alloc())
+                : inUse.client().newEngine(channel.alloc(), dialled, port);
+        SslHandler handler = new BackgroundTlsHandler(engine, channel, handshakes);
         handler.setHandshakeTimeoutMillis(0); // the connection has a time-out of its own
         handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS);
         return handler;

@@ -40,7 +40,7 @@ class DefaultAddressTest {
     void shouldChoose(String name, String voters, String host, int port, String advertised, String expected) {
         Duration any = Duration.ofSeconds(1);
         InetSocketAddress announced = advertised == null ? null : InetSocketAddress.createUnresolved(advertised, 0);
-        Options options = new Options(host, port, announced, 0, 0, any, any, any, any, any, any, true, null);
+        Options options = new Options(host, port, announced, 0, 0, any, any, any, any, any, any, any, true, null);
 
         InetSocketAddress chosen = options.listening(
                 Voters.parse(voters).defaultAddress(NodeId.of("a")).orElse(null));
