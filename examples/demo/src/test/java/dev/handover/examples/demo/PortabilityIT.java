@@ -57,6 +57,24 @@ class PortabilityIT {
         assertThat(arguments).endsWith("--jvm", "two words");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldShowTheProgressOfTheBuildAndItsOutputOnlyIfItFails(int exitCode) throws IOException {
+        Files.createDirectory(directory.resolve("examples"));
+        Files.copy(ROOT.resolve("examples/build.sh"), directory.resolve("examples/build.sh"));
+        command("mvn", "printf '[INFO] Building Handover core 1.0  [2/9]\\n\\033[0ma banner\\n'; exit " + exitCode);
+
+        String output = Program.bash("source examples/build.sh; package ha-core 2>&1 || echo refused")
+                .in(directory)
+                .env("JAVA_HOME", System.getProperty("java.home"))
+                .firstInPath(directory.resolve("bin"))
+                .succeed();
+
+        assertThat(output).contains("1 of 9: Handover core").doesNotContain("\033");
+        assertThat(List.of(output.contains("a banner"), output.contains("refused")))
+                .containsOnly(exitCode != 0);
+    }
+
     @Test
     void shouldFailOverWithoutProcAndTakeItsServersAlongWhenItIsKilled() {
         try (Child demo =

@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
@@ -70,15 +71,27 @@ final class Balancer implements AutoCloseable {
                     continue;
                 }
                 int status = call.getResponseCode();
+                if (call.getContentType() != null) { // a browser needs it for the operations page
+                    request.getResponseHeaders().set("Content-Type", call.getContentType());
+                }
                 request.sendResponseHeaders(status, 0);
                 try (InputStream body = status < 400 ? call.getInputStream() : call.getErrorStream()) {
                     if (body != null) {
-                        body.transferTo(request.getResponseBody());
+                        copy(body, request.getResponseBody());
                     }
                 }
                 return;
             }
             request.sendResponseHeaders(503, -1);
+        }
+    }
+
+    /** Flushes each piece, because the operations page gets its updates as an endless response. */
+    private static void copy(InputStream from, OutputStream to) throws IOException {
+        byte[] piece = new byte[8192];
+        for (int length = from.read(piece); length >= 0; length = from.read(piece)) {
+            to.write(piece, 0, length);
+            to.flush();
         }
     }
 

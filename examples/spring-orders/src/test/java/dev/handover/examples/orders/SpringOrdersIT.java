@@ -47,6 +47,7 @@ class SpringOrdersIT {
                         .env("JAVA_HOME", System.getProperty("java.home"))
                         .limit(Duration.ofMinutes(9))
                         .succeed())
-                .contains("follows the traffic check itself", "none lost, none doubled, all shipped");
+                .contains("follows the traffic check itself", "none lost, none doubled, all shipped")
+                .containsPattern("operations page: http://127.0.0.1:\\d+/actuator/handover/page");
     }
 }

@@ -42,6 +42,9 @@ final class Tour {
         company.startSurroundings();
         start(company, "blue", 1, "a", "b");
         company.startProxy();
+        check(company.actuator("front", "handover/page").contains("<html"), "the balancer shows no operations page");
+        System.out.println("Follow the tour on the operations page: http://127.0.0.1:" + company.port("front")
+                + "/actuator/handover/page");
         try (Customers customers = new Customers(company)) {
             Tour tour = new Tour(company, customers);
             tour.shareTheWork();
