@@ -35,7 +35,7 @@ public final class ProjectFiles {
     /** Returns the names of the pages for users and operators, and of the README, as {@link #page} takes them. */
     public static List<String> userPages() throws IOException {
         List<String> names = new ArrayList<>(List.of("../README.md"));
-        for (String folder : List.of("start", "guides", "operations")) {
+        for (String folder : List.of("start", "guides", "rules", "operations")) {
             try (DirectoryStream<Path> pages = Files.newDirectoryStream(ROOT.resolve("docs/" + folder), "*.md")) {
                 pages.forEach(page -> names.add(folder + "/" + page.getFileName()));
             }

@@ -16,6 +16,9 @@ import dev.handover.replication.HaNode;
 import dev.handover.replication.admin.VoterClient;
 import dev.handover.spring.internal.methods.CatchUpRule;
 import java.nio.charset.StandardCharsets;
+import java.io.IOException;
+import java.nio.file.Files;
+import dev.handover.replication.database.DatabaseStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,35 +43,20 @@ import org.springframework.jdbc.core.JdbcTemplate;
 @Timeout(300)
 @Tag(Tier.EXTENDED)
 public class NightlyJobPageIT {
-    private static final int CUSTOMERS = 10;
-    private static final int KILLED_AT = 5;
+    private static final String PAGE = "guides/jobs.md";
+    private static final int CUSTOMERS = 4;
+    private static final int KILLED_AT = 3;
     private static final Duration START = Duration.ofSeconds(120);
     private static final ZoneId ZONE = ZoneId.of("Europe/Berlin");
     private static final String SURROUNDINGS =
             """
             package page;
 
-            import dev.handover.fencing.JdbcFence;
-            import dev.handover.spring.*;
-            import java.time.LocalDate;
-            import java.util.List;
-            import javax.sql.DataSource;
             import org.springframework.boot.SpringApplication;
             import org.springframework.boot.autoconfigure.SpringBootApplication;
-            import org.springframework.context.annotation.Bean;
-            import org.springframework.jdbc.core.simple.JdbcClient;
-            import org.springframework.scheduling.annotation.*;
-            import org.springframework.stereotype.*;
-            import org.springframework.transaction.annotation.Transactional;
 
             @SpringBootApplication
-            @EnableScheduling
             public class Application {
-                @Bean
-                JdbcFence billingFence(DataSource dataSource) {
-                    return new JdbcFence(dataSource, "billing");
-                }
-
                 public static void main(String[] arguments) {
                     SpringApplication.run(Application.class, arguments);
                     System.out.println("the application runs");
@@ -102,54 +90,54 @@ public class NightlyJobPageIT {
 
     @Test
     void shouldBillEveryCustomerOnceThoughTheLeaderIsKilled() throws Exception {
-        PageSource.compile(
-                directory,
-                "Application.java",
-                SURROUNDINGS + PageSource.block("java", "@Component\nclass Billing {\n    private final Bills"));
+        PageSource.compile(directory, "Application.java", SURROUNDINGS);
+        Path classes = PageSource.compile(
+                directory, "Billing.java", "package page;\n" + PageSource.block(PAGE, "java", "import dev.handover"));
+        Files.writeString(classes.resolve("application.properties"), PageSource.block(PAGE, "properties", ""));
         System.setProperty("h2.bindAddress", "127.0.0.1");
         Server database = Server.createTcpServer("-tcpPort", "0", "-ifNotExists", "-baseDir", directory.toString())
                 .start();
-        try (HaNode voter = HaNode.builder(NodeId.of("voter"))
-                .voters("self")
-                .transport(NettyTransport.listen("127.0.0.1", 0))
-                .dataDirectory(directory.resolve("voter"))
-                .start()) {
-            String voters = "voter=127.0.0.1:" + voter.address().getPort();
-            JdbcDataSource source = new JdbcDataSource();
-            source.setURL("jdbc:h2:tcp://127.0.0.1:" + database.getPort() + "/./shop;DB_CLOSE_DELAY=-1");
+        JdbcDataSource source = new JdbcDataSource();
+        source.setURL("jdbc:h2:tcp://127.0.0.1:" + database.getPort() + "/./shop;DB_CLOSE_DELAY=-1;WRITE_DELAY=0");
+        try (ConfigurationStore store = new DatabaseStore(source, "billing")) {
             JdbcTemplate jdbc = new JdbcTemplate(source);
             jdbc.execute("CREATE ALIAS BILL FOR '" + NightlyJobPageIT.class.getName() + ".bill'");
-            jdbc.execute("CREATE TABLE customer AS SELECT x AS id FROM SYSTEM_RANGE(1, " + CUSTOMERS + ")");
-            jdbc.execute(
-                    "CREATE TABLE bill (customer BIGINT, night DATE, number INT DEFAULT BILL(), PRIMARY KEY (customer, night))");
+            jdbc.execute(PageSource.block(PAGE, "sql", "CREATE TABLE"));
+            jdbc.execute("ALTER TABLE bill ADD number INT DEFAULT BILL()");
             ZonedDateTime due = ZonedDateTime.now(ZONE)
                     .minusHours(1)
                     .withMinute(0)
                     .withSecond(0)
                     .withNano(0);
             String cron = "0 0 " + due.getHour() + " * * *";
-            recordTheRunBefore(voter.records(), cron, due.minusDays(1).toInstant());
+            recordTheRunBefore(store.records(), cron, due.minusDays(1).toInstant());
 
-            Child first = start("a", voters, source.getURL(), cron);
+            Child first = start(source.getURL(), cron);
             Await.until(START, () -> "the first instance is in the middle: " + first, () -> BILLS.get() == KILLED_AT);
-            Child second = start("b", voters, source.getURL(), cron);
+            Child second = start(source.getURL(), cron);
             second.awaitLine("the application runs");
-            try (ConfigurationStore store = VoterClient.connect(
-                    NettyTransport.listen("127.0.0.1", 0), "default", voters, Duration.ofSeconds(30))) {
-                Await.until(() -> "the second instance can lead: " + second, () -> inSync(store) == 2);
-            }
+            Await.until(() -> "the second instance can lead: " + second, () -> inSync(store) == 2);
             first.kill();
             assertThat(bills(jdbc)).isEqualTo(KILLED_AT - 1);
             KILLED.countDown();
 
             Await.until(() -> "every customer has a bill: " + second, () -> bills(jdbc) == CUSTOMERS);
-            second.awaitLine("attempt 2"); // the run is recorded as finished
+            assertThat(second.awaitLine("makes up for the run")).contains("attempt 2");
+            awaitOutput(first, "billed customer 1", due);
+            awaitOutput(second, "billed customer 3", due);
             assertThat(jdbc.queryForList("SELECT DISTINCT night FROM bill", String.class))
                     .containsExactly(due.toLocalDate().toString());
             assertThat(BILLS).as("bills, with the one that was rolled back").hasValue(CUSTOMERS + 1);
         } finally {
             database.stop();
         }
+    }
+
+    private static void awaitOutput(Child instance, String begin, ZonedDateTime due) throws IOException {
+        PageSource.block(PAGE, "text", begin)
+                .replace("2027-03-01", due.toLocalDate().toString())
+                .lines()
+                .forEach(instance::awaitLine);
     }
 
     private static int inSync(ConfigurationStore store) {
@@ -178,14 +166,12 @@ public class NightlyJobPageIT {
         assertThat(stored).isInstanceOf(RecordOutcome.Applied.class);
     }
 
-    private Child start(String name, String voters, String database, String cron) {
+    private Child start(String database, String cron) {
         Child process = PageSource.application(directory)
                 .with(
                         "--spring.main.web-application-type=none",
                         "--spring.datasource.url=" + database,
-                        "--handover.voters=" + voters,
-                        "--handover.node-id=" + name,
-                        "--handover.data-directory=" + directory.resolve(name),
+                        "--handover.transport.host=127.0.0.1",
                         "--billing.cron=" + cron)
                 .limit(START)
                 .start();
