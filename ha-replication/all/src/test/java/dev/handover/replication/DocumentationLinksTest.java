@@ -50,6 +50,20 @@ class DocumentationLinksTest {
     }
 
     @Test
+    void shouldListEveryPageInTheManualsIndex() throws IOException {
+        Path docs = ROOT.resolve("docs");
+        List<Path> listed = LINK.matcher(ProjectFiles.page("README.md"))
+                .results()
+                .map(link -> docs.resolve(link.group(1)))
+                .toList();
+
+        assertThat(files(docs, 2, ".md"))
+                .filteredOn(page -> !page.endsWith("README.md"))
+                .isNotEmpty()
+                .isSubsetOf(listed);
+    }
+
+    @Test
     void shouldNameOnlyPagesThatExistInSources() throws IOException {
         List<String> missing = new ArrayList<>();
         int found = 0;
