@@ -49,7 +49,7 @@ class ManualFragmentsTest {
             new Reader("GettingStartedIT", "start/plain-java.md", "import "),
             new Reader("StartPageIT", "start/spring-boot.md", "@Component\nclass Billing"),
             new Reader("SharedPageTest", "start/spring-boot.md", "record Price"),
-            new Reader("NightlyJobPageIT", "guides/jobs.md", "@Component\nclass Billing {\n    private final Bills"),
+            new Reader("NightlyJobPageIT", "guides/jobs.md", "import dev.handover.fencing"),
             new Reader("PartitionJobsTest", "guides/partitions.md", "@Component\nclass Shipping"),
             new Reader("ReadmeStepsIT", "../README.md", "@RestController\nclass Stock"),
             new Reader("ColouredWorkTest", "guides/consumers.md", "@Configuration\nclass Polling"),
@@ -88,6 +88,8 @@ class ManualFragmentsTest {
             "assertThat(Continuity.of(node).proofs()).isNotEmpty();",
             ".continuityTargets(",
             "",
+            "new GuardMetrics",
+            "assertThat(registry.getMeters()).isNotEmpty(); registry.clear();",
             "new HandoverMetrics",
             "assertThat(registry.getMeters()).isNotEmpty();");
 
