@@ -4,8 +4,12 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 
 /**
- * Determines until when a leader's job may run without a further message (R32). Only a member can become the next
- * leader, and each member has given one of the {@link Pledges}.
+ * Determines until when a leader's job may run without a further message, so that a garbage collection or a short cut
+ * does not interrupt it (R32).
+ *
+ * <p>Only a member of the in-sync set can become the next leader. So this leader keeps asking each member for a promise
+ * not to serve for some time; see {@link Pledges}. The job may run until shortly before the first of these ends, and
+ * never beyond the store lease, after which new instances may replace all members.
  */
 final class JobTenure {
     private final ReplicaState state;

@@ -8,14 +8,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's leases (R16), after C. Gray and D. Cheriton, "Leases", 1989. While as many members of the in-sync
- * set as a commit needs have given a valid grant, no other leader can have committed anything.
+ * Read leases, which let a replica answer linearizable reads without a message (R16). Without one, a leader must ask
+ * its followers for each read whether it still leads. Instead, it asks them regularly for a <i>grant</i>: a promise to
+ * commit nothing as a leader for some time. While as many members of the in-sync set as a commit needs have given a
+ * valid grant, no other leader can have committed anything. This follows C. Gray and D. Cheriton, "Leases", 1989.
  *
  * <p>A grant is counted from the time at which the leader sent its request, on the leader's clock, less the allowance
  * for drift. The object exists as long as the replica, so that terms never repeat.
  *
  * <p>A leader may lend a part of its lease to followers, for which its commits then wait (R30), after I. Moraru, D.
  * Andersen and M. Kaminsky, "Paxos Quorum Leases", 2014.
+ *
+ * <p>Read {@code renew} and {@code current} first. {@code Grants} is the followers' side of the leader's lease.
+ * {@code LentLeases} and {@link BorrowedLease} are the two sides of a loan. Two other leases are independent of these:
+ * {@code StoreLease} lets new instances replace a whole group, and {@link JobTenure} keeps the runs of a job apart.
  */
 final class Leases {
     /** R21: after this many failure time-outs without a call, leases no longer keep the group from resting. */
@@ -23,6 +29,7 @@ final class Leases {
 
     private final ReplicaState state;
     private final BorrowedLease borrowed = new BorrowedLease();
+    /** Grows when a lease is dropped, so that the node can reject the reads that relied on it. */
     private long term = 1;
     /** A read may rely on this term. */
     private boolean used;

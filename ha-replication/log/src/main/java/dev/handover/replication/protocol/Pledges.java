@@ -11,8 +11,11 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * The pledges that this replica has given and requested in a group that only elects a job's leader (R32). A replica
- * that has given one does not serve as leader before it ends. {@link JobTenure} relies on them.
+ * Keeps the next leader of a job from beginning while the former one may still run it (R32). A <i>pledge</i> is a
+ * replica's promise to its leader not to serve as leader for some time, the patience. The leader, which <i>holds</i>
+ * the pledge, can then be silent for a while without losing its job. A pledge ends early if its holder releases it, or
+ * the holder's process ends. This class has the pledges that a replica has given, and sends its requests.
+ * {@link JobTenure} is the leader's side.
  *
  * <p>The messages have the form of those for leases, with values that earlier releases ignore. Those releases would
  * close the connection for a new type.

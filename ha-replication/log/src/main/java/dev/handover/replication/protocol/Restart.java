@@ -6,9 +6,16 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * What a replica of a disposable group does while it runs: it holds the store lease (D1), takes committed entries from
- * the archive and those that a lone leader has written through (L4), and continues in a new history that contains
- * everything that it has applied (D4).
+ * Handles the events by which a disposable group survives the loss of all its members. The node's package
+ * {@code replication.internal.disposable} explains the mechanism, does the I/O, and sends these events:
+ *
+ * <ul>
+ * <li>A read of the store renews the lease without which a leader must not serve (D1).
+ * <li>A replica without a leader fills its log from the archive, and with the entries that the last leader has written
+ *     through to the database (L4).
+ * <li>A replica has replaced the members, and begun a new history. This replica follows if that contains everything
+ *     that it has applied, and otherwise stops (D4).
+ * </ul>
  */
 final class Restart {
     private final ReplicaState state;

@@ -5,9 +5,12 @@ import dev.handover.replication.protocol.internal.state.WriteThroughIds;
 import java.util.List;
 
 /**
- * Lets commits wait for the database (L1 to L3): while a leader is the only member, or always (L5). One batch is under
- * way at a time, so all entries that are appended meanwhile share the next one. The package {@code
- * replication.internal.writethrough} of the node leads through all parts.
+ * Lets commits wait until the database has their entries, so that they survive the loss of all instances (L1 to L3). A
+ * disposable leader does this while it is the only member, or always if it is configured so (L5). It first has a
+ * <i>mark</i> stored, by which a successor can tell that it has found all acknowledged entries.
+ *
+ * <p>One batch is under way at a time, so all entries that are appended meanwhile share the next one. The comment of
+ * the node's package {@code replication.internal.writethrough} lists all parts.
  */
 final class WriteThrough {
     private static final long BATCH_BYTES = 192 << 10;

@@ -2,7 +2,10 @@ package dev.handover.jobs.internal;
 
 import java.time.Instant;
 
-/** Repeats nothing. Cron ticks during a run or a pause are left out. */
+/**
+ * The policy of a job without a catch-up: a run that has failed or was lost is not repeated. Cron times that pass
+ * during a run or a pause are skipped.
+ */
 record AtMostOnce(Job job, JobPlan plan) implements RunPolicy {
     @Override
     public Progress lost(Progress progress, ScheduleRecord record, Instant now) {

@@ -1,6 +1,9 @@
 package dev.handover.jobs.internal;
 
-/** Counts the calls under one election, which several names can share, and keeps new ones out of a transfer. */
+/**
+ * Lets an election be transferred between the calls of its jobs. It counts the calls in progress, and admits no new one
+ * during the transfer. Several names can share one election, and then share its gate.
+ */
 final class CallGate {
     private int calls;
     private volatile boolean closed;

@@ -19,7 +19,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
-/** One method under one leadership. It admits the calls, one at a time if asked, and has the figures. Any thread. */
+/**
+ * One method that runs only on the leader. Every call passes through this class, whether a schedule or the application
+ * makes it. It lets calls take turns unless they may overlap, interrupts one at its time limit, and records the results
+ * for operators. {@link ScheduledRuns} decides when a call is due. Any thread.
+ */
 public final class Job {
     private static final Logger LOG = Loggers.of(Job.class);
     private static final Duration LONGEST_WAIT_FOR_RUN = Duration.ofMinutes(10);

@@ -5,7 +5,9 @@ import java.time.Instant;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** What operators want of one schedule, as far as this instance knows. Any thread. */
+/**
+ * An operator's pause of one schedule and request for a run, as this instance has last read them. Any thread.
+ */
 final class JobControls {
     private final @Nullable JobListing listing;
     private final String id;

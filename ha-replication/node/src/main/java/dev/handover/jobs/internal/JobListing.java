@@ -20,7 +20,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Keeps this instance's part of the {@link JobCatalog} true. Changes that come together share a write. Any thread. */
+/**
+ * Enters this instance's jobs into the {@link JobCatalog}, so that other instances can show them, and can tell a
+ * removed job from one whose instances are down. Changes that come together share a write. Any thread.
+ */
 final class JobListing {
     private static final Logger LOG = Loggers.of(JobListing.class);
     private static final Duration GATHERING = Duration.ofMillis(200);

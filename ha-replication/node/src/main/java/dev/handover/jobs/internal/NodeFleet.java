@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster of a node. */
+/** Shows the jobs the other instances of the cluster, as their node knows them. */
 final class NodeFleet implements JobFleet {
     private final HaNode node;
     private final JobPort port;

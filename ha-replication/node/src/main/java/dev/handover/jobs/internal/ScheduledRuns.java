@@ -16,8 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The runs of a schedule that belongs to the cluster. The leader <i>claims</i> each attempt in the store first, and
- * gives the claim back if the method does not begin. A {@link RunPolicy} says what is repeated. Any thread.
+ * Carries out the runs of one schedule while this instance leads. Before each attempt, the leader <i>claims</i> it: it
+ * writes the attempt into the schedule's record by compare-and-set. So two leaders cannot both begin it, and a
+ * successor knows what was begun. The claim is given back if the method does not begin. A {@link RunPolicy} decides
+ * what is repeated. Any thread.
  *
  * <pre>
  * Following ──▶ Reading ──▶ Waiting ──▶ Claiming

@@ -8,8 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the cron ticks that a new leader cannot vouch for. They are due by the record, but may have run without a trace
- * there, or had no instance. A job that runs at most once reports them as missed.
+ * Finds the cron times for which a new leader cannot know whether the job has run. The record shows no run for them,
+ * but that can mean that no instance was running, or that a run left no trace there. A job that runs at most once must
+ * not risk a second run, and reports them as missed.
  *
  * @param uptime for how long this instance has had the schedule
  * @param idleUntil up to when only a colour that is not live had the job; null if a leader has had it since

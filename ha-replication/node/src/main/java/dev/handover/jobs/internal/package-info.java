@@ -1,7 +1,16 @@
 /**
- * Internal: jobs, which run when they are due, once, and to their end. This package knows no framework and takes clocks
- * and threads from an {@code Environment}, so {@code JobCalendarTest} runs it for a simulated month. No release
- * promises it.
+ * Internal: runs each scheduled job on one instance, and continues its schedule on another after a failure. No release
+ * promises this package.
+ *
+ * <p>An election alone is not enough for that. A new leader would not know whether tonight's run has happened, and
+ * would repeat or miss it. So each schedule has a record in the configuration store. The leader <i>claims</i> a run
+ * there by compare-and-set before it calls the method, and records the result afterwards. A successor that finds a
+ * claim without a result knows that the run was lost, and either reports or repeats it. Only jobs with short periods
+ * run without a stored claim.
+ *
+ * <p>Begin with {@code ScheduledRuns}, which has this cycle, and then read {@code ScheduleTerm} and {@code Job}. The
+ * package knows no framework and takes clocks and threads from an {@code Environment}, so {@code JobCalendarTest} runs
+ * it for a simulated month.
  *
  * <h2>A run</h2>
  *

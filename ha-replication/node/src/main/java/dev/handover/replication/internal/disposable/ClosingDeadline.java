@@ -3,7 +3,10 @@ package dev.handover.replication.internal.disposable;
 import dev.handover.internal.Environment;
 import java.util.concurrent.TimeUnit;
 
-/** The time for closing all groups of a node (D5). It is extended while uploads advance. Not thread-safe. */
+/**
+ * Limits how long a stopping node waits for the last uploads of all its groups; see {@link GroupClosing}. The time is
+ * extended while uploads advance. Not thread-safe.
+ */
 final class ClosingDeadline {
     /** Time without progress. Platforms give a process 30 s to end. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);

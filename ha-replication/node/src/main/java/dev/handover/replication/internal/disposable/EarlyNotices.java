@@ -15,8 +15,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 
 /**
- * Stores notices (D2) for the groups that this node has not joined yet, when one of its groups has lost all members. An
- * application that waits for one group before it joins the next would otherwise wait a lease for each. Any thread.
+ * Lets the waits of all groups run at the same time after all instances were killed. A group can restart only a lease
+ * after a notice has announced that (D2). An application that waits for one group before it joins the next would thus
+ * wait a lease for each. So when one group has lost all members, this class stores notices for the groups that the node
+ * has not joined yet. Any thread.
  */
 final class EarlyNotices {
     private static final Logger LOG = Loggers.of(EarlyNotices.class);

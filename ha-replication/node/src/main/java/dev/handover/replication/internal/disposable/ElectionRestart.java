@@ -32,8 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * Continues and closes an election (E3, D5). It has nothing to lose, so any replica may lead it with the log that it
- * has. Any thread.
+ * Makes this replica the leader of an election whose members are gone. An election has no data to lose, so it needs no
+ * archive, and any replica may lead it with the log that it has (E3). When the last member stops, this class records
+ * that in the store, so that the next instance need not wait for a lease (D5). Any thread.
  */
 final class ElectionRestart implements Restarter {
 

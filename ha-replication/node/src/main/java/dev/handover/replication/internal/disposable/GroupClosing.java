@@ -21,7 +21,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Completes the archive and marks the register if the replica stops without a successor (D5). Blocks. */
+/**
+ * Lets the next instance continue at once after the last one has stopped in order (D5). A leader without a successor
+ * archives all its entries, and then records in the store that the group is <i>closed</i>. That proves that nothing is
+ * missing and that no leader serves, so no lease has to be awaited. Blocks.
+ */
 final class GroupClosing {
     private static final Logger LOG = Loggers.of("dev.handover.replication");
     /** Time for the event loop. */

@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Reads and changes the register of one group. The results arrive through the register's observer. Requests that fail
- * are made again if a later read still calls for them; {@code StoreMonitor} reports an outage. Any thread.
+ * Reads and changes the register of one group: the value in the store that has its configuration, and any notice that
+ * its members are to be replaced. The results arrive through the register's observer. Requests that fail are made again
+ * if a later read still calls for them; {@code StoreMonitor} reports an outage. Any thread.
  */
 final class GroupRegister {
     private static final Logger LOG = Loggers.of(GroupRegister.class);

@@ -32,9 +32,13 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * Decides when this replica gives its group a new beginning: at once if the last leader has closed the group (D5), and
- * otherwise after a notice that no member has removed for longer than a lease (D2, D4). That is the short lease if the
- * leader has written through (L4). Any thread.
+ * Decides when this replica may replace the members of a group that has no leader. They may only be cut off, so it
+ * first stores a notice in the group's register, which keeps them from renewing their lease (D2). If no member removes
+ * the notice for longer than that lease, none can still serve, and a {@link Restarter} makes this replica the leader
+ * (D4). Of several waiting replicas, the one with the most recent copy goes first.
+ *
+ * <p>The wait is short if the last leader stored each entry in the database, because its lease was short (L4). There is
+ * no wait if it stopped in order and closed the group (D5). Begin with {@link #advanceRestart}. Any thread.
  */
 final class GroupRestart {
     private static final Logger LOG = Loggers.of("dev.handover.replication");

@@ -16,8 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Lets a leader in the smaller part of a split network pass its group on through the database (D11). It becomes the
- * only member, and then leaves a notice in place, so that the others replace it as if it were dead. Any thread.
+ * Moves a group to the larger part of a split network, if its leader is in the smaller part and both reach the database
+ * (D11). The leader removes the other members, and so begins to store each entry in the database. It then no longer
+ * removes the notice by which the larger part asks to replace it. Its lease ends, and the others continue without a
+ * loss, as if it were dead. Any thread.
  */
 final class MinorityStepDown {
     private static final Logger LOG = Loggers.of("dev.handover.replication");

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Measures how long the notices of this node's groups have stood (D4). It stores these ages, so that the next process
- * continues the waits if this one is killed (D12). Any thread.
+ * Measures the age of each notice, because a group may restart only when its notice is older than the lease of the old
+ * leader (D4). A platform may kill an instance that is not ready before that wait ends, and then do the same to each
+ * replacement. So the ages are stored, and the next process continues the waits (D12). Any thread.
  */
 final class NoticeWaits {
     private static final Logger LOG = Loggers.of(NoticeWaits.class);

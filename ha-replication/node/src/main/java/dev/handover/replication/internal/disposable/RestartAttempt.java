@@ -45,8 +45,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Completes this replica from the archive, and stores the configuration in which it leads alone. The group keeps its
- * lineage if it was closed (D5) or written through (L4), because nothing is lost then. One attempt at a time.
+ * Makes this replica the leader of a group whose members are gone. It completes the replica's log from the archive, and
+ * stores a configuration in which it leads alone.
+ *
+ * <p>The archive may lack the last acknowledged entries, so the group normally begins a new history, with a new
+ * lineage. It keeps its lineage if nothing can be missing: the last leader stopped in order (D5), or stored each entry
+ * in the database before its commit (L4). One attempt at a time.
  */
 final class RestartAttempt implements Restarter {
     private static final Logger LOG = Loggers.of("dev.handover.replication");

@@ -18,8 +18,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Turns the reads of a group's register into the replica's store lease (D1), and removes notices while the replica is a
- * member (D3). It also notices a register that was rolled back, and a new history. Any thread.
+ * Renews the store lease, without which the leader of a disposable group must not serve. An instance that wants to
+ * replace a silent group stores a notice in the group's register, and waits for longer than this lease. Only a read
+ * without a notice renews it, so the old and the new leader never overlap (D1).
+ *
+ * <p>While this replica is a running member, it removes such notices, which prevents its replacement (D3). If the
+ * register is older than what the replica has seen, the store was restored. The replica then <i>freezes</i> the group:
+ * no member serves until a restart (D7). If another replica has restarted the group, this class informs the protocol
+ * core. Any thread.
  */
 final class StoreLeaseRenewal {
     /**

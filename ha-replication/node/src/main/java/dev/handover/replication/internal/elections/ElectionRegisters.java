@@ -39,9 +39,9 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * The registers of a node's elections (E4). Requests are served in rounds. Each reads the {@link ElectionRecord}, then
- * the configurations that may have changed, and then stores all changed entries together. So elections at rest cost one
- * read for the whole node.
+ * Reads and writes the store for all elections of a node together, so that renewing their leases costs one read,
+ * however many there are (E4). Requests are served in rounds. Each reads the {@link ElectionRecord}, then the
+ * configurations that may have changed, and then stores all changed entries together.
  *
  * <p>A read may miss a configuration of another member that this node's replica has not seen, either. It never misses
  * that of a replica outside the in-sync set, which changes the entry first. Any thread.

@@ -16,8 +16,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One election as the register of a disposable group (E4). Its entry and its configuration cannot be changed together,
- * so a replica first seals the notice, and then replaces the configuration. Pure.
+ * Presents an election's configuration and its entry in the {@link ElectionRecord} as one value, which the rules of
+ * disposable groups expect (E4). The store cannot change both atomically. So a replica that replaces the members first
+ * <i>seals</i> its notice in the entry, after which no member can remove it, and then replaces the configuration. Pure.
  *
  * @param stored read after the entry; null if the group has no configuration
  * @param connection counts this process's connections to the store. A store that was away may have been restored, and

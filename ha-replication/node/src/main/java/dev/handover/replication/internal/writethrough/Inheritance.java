@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * What the database has of leaders that have written through (L4). It is read before the archive, because a leader
- * may still delete rows that it has archived.
+ * The entries that earlier leaders have stored in the database before committing them. With these and the archive, a
+ * successor continues without a loss (L4). They are read before the archive, because a leader may still delete rows
+ * that it has archived.
  *
  * @param mark says which entry a log must reach to have all that was acknowledged
  */

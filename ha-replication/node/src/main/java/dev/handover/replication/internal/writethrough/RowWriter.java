@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Stores the mark and the entries of a leader that writes through (L1, L2), and deletes them when the archive has
- * them. Any thread.
+ * Stores a leader's entries in the database before they are committed (L1), and deletes them when the archive has them.
+ * It first stores a <i>mark</i>, which names the last entry that may have been acknowledged before. A successor whose
+ * log reaches the mark and all rows has lost nothing (L2). Any thread.
  */
 public final class RowWriter {
     private static final Logger LOG = Loggers.of(RowWriter.class);

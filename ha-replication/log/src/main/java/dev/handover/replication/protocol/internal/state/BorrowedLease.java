@@ -4,8 +4,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * The lease that a follower has from the leader of its adopted epoch (R30). It is counted from the time at which the
- * follower asked for it, so a delay on the way only shortens it.
+ * The lease that lets a follower answer linearizable reads without asking its leader (R30). While it lasts, the leader
+ * commits nothing that this follower lacks; see {@link LentLeases}.
+ *
+ * <p>The follower counts the lease from its request, and the leader from its answer. A delay on the way thus only
+ * shortens the follower's time, and the two clocks need not show the same time.
  */
 public final class BorrowedLease {
     /** A lease that arrives after this number of further requests is ignored. */

@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The leases that this replica has granted to leaders (R16). Until they have expired on its own clock, it commits
+ * The promises on which the read leases of leaders rest (R16). A leader answers reads from its own state, which is only
+ * correct while no other leader commits. So until its grants have expired on its own clock, this replica commits
  * nothing as a leader itself and admits no replica.
  *
  * <p>Its own grants are sufficient for this if a leader relies on the grants of <em>all</em> other members of the

@@ -9,8 +9,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The leases that this replica has lent to followers as their leader (R30). Until a lease has expired or was returned,
- * commits wait for its holder and no configuration is proposed. The object outlives roles and epochs, as the leases do.
+ * The read leases that this replica has lent to followers as their leader (R30). A follower with a lease answers reads
+ * from its own log, so it must not miss a committed entry. Until the lease has expired or was returned, commits
+ * therefore wait for its holder, and no configuration is proposed. The object outlives roles and epochs, as the leases
+ * do.
  */
 public final class LentLeases {
     /** @param serial number of the last lease that was sent to the holder */

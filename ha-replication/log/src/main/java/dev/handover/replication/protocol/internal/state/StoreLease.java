@@ -4,7 +4,16 @@ import dev.handover.replication.protocol.Event;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The time for which a replica of a disposable group may rely on a read of the group's register (D1). */
+/**
+ * The store lease: the time for which a leader may serve without reading the configuration store again (D1).
+ *
+ * <p>Disposable instances never return, so new instances must be able to replace all members of a group. They cannot
+ * tell dead members from members that are cut off. So they store a notice of their intent, and wait for longer than
+ * this lease. Only a read that shows no notice renews the lease, so the old leader has stopped by then.
+ *
+ * <p>This class only holds the times. The node's {@code StoreLeaseRenewal} reads the store, and {@code Quorum} checks
+ * the lease before commits and reads.
+ */
 public final class StoreLease {
     private boolean required;
     private @Nullable UUID lineage;
