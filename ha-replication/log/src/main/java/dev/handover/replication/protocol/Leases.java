@@ -32,7 +32,7 @@ final class Leases {
     /** Grows when a lease is dropped, so that the node can reject the reads that relied on it. */
     private long term = 1;
     /** A read may rely on this term. */
-    private boolean used;
+    private boolean isTermInUse;
 
     private boolean clockTrusted = true;
 
@@ -94,7 +94,7 @@ final class Leases {
         if (usable == 0 || grantedNanos == Long.MIN_VALUE || state.now >= grantedNanos + usable) {
             return null;
         }
-        used = true;
+        isTermInUse = true;
         return new Lease(term, grantedNanos + usable);
     }
 
@@ -153,7 +153,7 @@ final class Leases {
         if (state.now >= borrowed.untilNanos()) {
             return null;
         }
-        used = true;
+        isTermInUse = true;
         return new Lease(term, borrowed.untilNanos());
     }
 
@@ -163,9 +163,9 @@ final class Leases {
      */
     void drop() {
         borrowed.giveUp();
-        if (used) {
+        if (isTermInUse) {
             state.effects.add(new Effect.LeaseDropped(term));
-            used = false;
+            isTermInUse = false;
             term++;
         }
     }

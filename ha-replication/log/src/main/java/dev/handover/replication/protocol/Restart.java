@@ -32,18 +32,18 @@ final class Restart {
 
     void handle(Event.OfDisposable event) {
         if (event instanceof Event.StoreConfirmed read) {
-            confirmed(read);
+            renewStoreLease(read);
         } else if (event instanceof Event.Archived archived) {
-            archived(archived);
+            appendArchived(archived);
         } else if (event instanceof Event.LostEpoch lost) {
             if (lost.lineage().equals(state.lineage)) {
                 roles.adopt(lost.epoch());
                 roles.settle();
             }
         } else if (event instanceof Event.NewHistory next) {
-            newHistory(next);
+            adoptHistory(next);
         } else if (event instanceof Event.Inherited inherited) {
-            inherited(inherited.lineage(), inherited.written());
+            appendInherited(inherited.lineage(), inherited.written());
         } else if (event instanceof Event.GiveWay wish) {
             LeaderRole leading = roles.leading();
             if (leading != null) {
@@ -57,8 +57,8 @@ final class Restart {
         }
     }
 
-    private void confirmed(Event.StoreConfirmed read) {
-        state.storeLease.confirmed(read);
+    private void renewStoreLease(Event.StoreConfirmed read) {
+        state.storeLease.renew(read);
         LeaderRole leading = roles.leading();
         if (leading != null) {
             leading.storeLeaseRenewed();
@@ -66,7 +66,7 @@ final class Restart {
     }
 
     /** Entries that do not fit any more are ignored. The sender notices that by the commit index. */
-    private void archived(Event.Archived archived) {
+    private void appendArchived(Event.Archived archived) {
         List<LogEntry> entries = archived.entries();
         LogEntry last = entries.get(entries.size() - 1);
         long before = entries.get(0).index() - 1;
@@ -81,7 +81,7 @@ final class Restart {
     }
 
     /** L4: takes the entries like a late {@code Append}, unless the log has entries of a later leader. */
-    private void inherited(UUID lineage, Effect.WriteThrough written) {
+    private void appendInherited(UUID lineage, Effect.WriteThrough written) {
         Configuration known = agent.configuration();
         if (!lineage.equals(state.lineage)
                 || known == null
@@ -105,7 +105,7 @@ final class Restart {
         }
     }
 
-    private void newHistory(Event.NewHistory next) {
+    private void adoptHistory(Event.NewHistory next) {
         Configuration configuration = next.configuration().configuration();
         if (!state.started
                 || configuration.lineage().equals(state.lineage)

@@ -87,7 +87,7 @@ final class Resignation {
 
     private volatile boolean isPartition;
     /** What the last check has found, while it waits for the end of a call. */
-    private volatile @Nullable Reason pending;
+    private volatile @Nullable Reason pendingReason;
 
     private volatile int transfers;
     private volatile long transferredNanos;
@@ -136,7 +136,7 @@ final class Resignation {
                 && (schedules.isEmpty() || names.size() > 1 ? leadership.leading() != null : leadership.leads());
         Reason reason = leads ? reason() : null;
         String obstacle = reason == null ? null : obstacle(reason);
-        pending = null;
+        pendingReason = null;
         if (reason != null && obstacle == null && hasLedLongEnough(reason)) {
             obstacle = move(reason);
         }
@@ -151,9 +151,9 @@ final class Resignation {
     private @Nullable String move(Reason reason) {
         List<String> successors = successors(reason);
         if (reason.cause != Cause.STARVES || threads == null || successors == null) {
-            pending = reason;
+            pendingReason = reason;
             resignIfIdle();
-            return pending == null ? null : STILL_RUNS;
+            return pendingReason == null ? null : STILL_RUNS;
         } else if (!gate.isIdle()) {
             return STILL_RUNS;
         }
@@ -252,9 +252,9 @@ final class Resignation {
     }
 
     private void resignIfIdle() {
-        Reason reason = pending;
+        Reason reason = pendingReason;
         if (reason != null && gate.tryClose()) {
-            pending = null;
+            pendingReason = null;
             environment.timers().execute(() -> resign(reason, any -> true));
         }
     }

@@ -87,7 +87,7 @@ final class ScheduledRuns implements DueRuns {
     private @Nullable ScheduleTerm former;
     private volatile int running;
     /** The run whose work goes on without the scheduler's thread. */
-    private volatile @Nullable Tick detached;
+    private volatile @Nullable Tick detachedRun;
     /** Whether a run is due that the last check could not carry out. */
     private boolean isHeldUp;
 
@@ -139,7 +139,7 @@ final class ScheduledRuns implements DueRuns {
 
     /** Takes no lock, because the event loop asks. */
     boolean isAtWork() {
-        Tick last = detached;
+        Tick last = detachedRun;
         return running > 0 || (last != null && last.isAtWork());
     }
 
@@ -259,8 +259,8 @@ final class ScheduledRuns implements DueRuns {
             warnOf(store.problem());
             store.retry();
         }
-        if (state.term() == null && detached != null && !isAtWork() && former != null) {
-            detached = null;
+        if (state.term() == null && detachedRun != null && !isAtWork() && former != null) {
+            detachedRun = null;
             former.end(false);
         }
         if (state instanceof Closed) {
@@ -448,8 +448,8 @@ final class ScheduledRuns implements DueRuns {
         } else {
             made.term.giveBack(made.claim);
         }
-        if (detached == null || !detached.isAtWork()) {
-            detached = tick.refusal() == null && tick.outcome() == null ? tick : null;
+        if (detachedRun == null || !detachedRun.isAtWork()) {
+            detachedRun = tick.refusal() == null && tick.outcome() == null ? tick : null;
         }
         if (made.term == state.term()) {
             made.term.save(isAtWork() || state instanceof Claiming);
@@ -472,7 +472,7 @@ final class ScheduledRuns implements DueRuns {
     @Override
     public synchronized CompletableFuture<?> release() {
         giveBack();
-        ScheduleTerm ending = state.term() != null || detached == null ? state.term() : former;
+        ScheduleTerm ending = state.term() != null || detachedRun == null ? state.term() : former;
         if (ending != null) {
             former = ending;
             ending.end(isAtWork());

@@ -361,7 +361,7 @@ public final class DisposableExtension implements NodeExtension {
         void afterLease(@Nullable State now) {}
 
         void advanceLeaseAndRestart() {
-            if (!replica.driver().isResting() || !lease.isAmple()) { // otherwise, the polls are enough
+            if (!replica.driver().isResting() || !lease.hasFreshLongLease()) { // otherwise, the polls are enough
                 lease.renewIfHalfUsed();
                 restart.advanceRestart();
             }

@@ -76,16 +76,16 @@ final class GroupRestart {
     private final StoreContact contact = new StoreContact();
 
     private Instant leaderlessSince;
-    private long ledNanos;
+    private long leaderSeenNanos;
     private long nextNoticeNanos;
     private long nextAttemptNanos;
     private boolean isCheckPlanned;
-    private boolean working;
-    private boolean prepared;
+    private boolean isAttempting;
+    private boolean hasLoadedArchive;
     /** The last attempt has found no mark, or not all entries. */
     private boolean isUnmarked;
 
-    private boolean logged;
+    private boolean hasLoggedWait;
     private String problem = "";
 
     GroupRestart(
@@ -103,9 +103,9 @@ final class GroupRestart {
         this.worker = worker;
         environment = replica.environment();
         leaderlessSince = environment.now();
-        ledNanos = environment.nanoTime();
-        nextNoticeNanos = ledNanos;
-        nextAttemptNanos = ledNanos;
+        leaderSeenNanos = environment.nanoTime();
+        nextNoticeNanos = leaderSeenNanos;
+        nextAttemptNanos = leaderSeenNanos;
     }
 
     /** Takes the result of a read; null if the register is empty. */
@@ -115,7 +115,7 @@ final class GroupRestart {
         noticeWait = waits.read(replica.group(), now);
         contact.answered(environment.nanoTime());
         if (now != null && (before == null || !now.isSameWait(before))) {
-            prepared = false;
+            hasLoadedArchive = false;
             isUnmarked = false;
             problem = "";
             if (before != null && before.group().notice() != null && now.group().notice() == null) {
@@ -124,7 +124,7 @@ final class GroupRestart {
                         + (attempt.mayBeMarked(now)
                                 ? replica.guarantees().durability().loneLeaseNanos()
                                 : now.group().leaseNanos() / 3);
-                logged = false;
+                hasLoggedWait = false;
             }
         }
         advanceRestart();
@@ -138,7 +138,7 @@ final class GroupRestart {
         boolean isFrozen = now != null && now.group().isFrozen();
         boolean isLed = standing.leader() != null && (known == null || isAnyAnnounced(known));
         if (isLed && !isFrozen) {
-            ledNanos = nanos;
+            leaderSeenNanos = nanos;
             leaderlessSince = environment.now();
         }
         if (now != null
@@ -157,7 +157,7 @@ final class GroupRestart {
         if (notice != null && (isFrozen || replica.guarantees().isReplaceable(known))) {
             awaitEnd(now, notice, known, nanos);
         } else if (now.group().isClosed()) {
-            work(now, Begins.ALWAYS, nanos);
+            startAttempt(now, Begins.ALWAYS, nanos);
         } else if (!isLed && replica.guarantees().isReplaceable(known) && isNoticeDue(now, known, nanos)) {
             nextNoticeNanos = nanos + RETRY_NANOS;
             // D2: a notice prevents further store leases
@@ -199,7 +199,7 @@ final class GroupRestart {
 
     /** Returns whether no member has objected for seconds, and this replica has the state that will continue. */
     synchronized boolean isPending() {
-        return state != null && state.group().notice() != null && logged && prepared;
+        return state != null && state.group().notice() != null && hasLoggedWait && hasLoadedArchive;
     }
 
     private boolean mayLead(Configuration known) {
@@ -215,12 +215,12 @@ final class GroupRestart {
     }
 
     private boolean isNoticeDue(State now, Configuration known, long nanos) {
-        if (nanos - nextNoticeNanos < 0 || nanos - ledNanos < LEADERLESS_NANOS && !attempt.mayBeMarked(now)) {
+        if (nanos - nextNoticeNanos < 0 || nanos - leaderSeenNanos < LEADERLESS_NANOS && !attempt.mayBeMarked(now)) {
             return false;
         }
         // A sleeping process stays connected. If it is the only member, there is no failover to wait for.
         boolean isAlone = attempt.mayBeMarked(now) && known.inSync().size() == 1;
-        return nanos - ledNanos >= (isAlone ? LEADERLESS_NANOS : LEADERLESS_CONNECTED_NANOS)
+        return nanos - leaderSeenNanos >= (isAlone ? LEADERLESS_NANOS : LEADERLESS_CONNECTED_NANOS)
                 || known.inSync().stream().noneMatch(this::isConnected);
     }
 
@@ -247,14 +247,14 @@ final class GroupRestart {
         boolean isFirst = !hasState || best != null && best.replica().equals(replica.self()); // E3: any copy will do
         Set<NodeId> announced =
                 replica.node().members().stream().map(Member::node).collect(Collectors.toSet());
-        if (hasState && !working && nanos - nextAttemptNanos >= 0 && RestartRules.replaces(own, notice, announced)) {
+        if (hasState && !isAttempting && nanos - nextAttemptNanos >= 0 && RestartRules.replaces(own, notice, announced)) {
             register.offer(RestartRules.claim(own, announced));
         }
         long waited = nanos - presentWait().learnedNanos;
         boolean isLone = attempt.mayBeMarked(now);
         boolean lasts = waited >= (isLone ? LONE_LASTING_NANOS : LASTING_NANOS);
-        if (!logged && lasts) {
-            logged = true;
+        if (!hasLoggedWait && lasts) {
+            hasLoggedWait = true;
             // The absence of a leader, or the rollback, is the warning.
             LOG.atLevel(replica.node().electionLines().level(replica.group(), Level.INFO, "waits for its restart"))
                     .log("{} {}", replica.label(), awaited());
@@ -265,12 +265,12 @@ final class GroupRestart {
         long loneTurnNanos = defers ? CLAIM_NANOS : isFirst ? 0 : LONE_CLAIM_NANOS;
         // D4: every store lease of the old history has ended. D13: its members have had the time to object
         if (presentWait().leftNanos(waitNanos(now), nanos) + turnNanos <= 0 && contact.isSteady(nanos)) {
-            work(now, Begins.ALWAYS, nanos);
+            startAttempt(now, Begins.ALWAYS, nanos);
         } else if (isLone && presentWait().leftNanos(loneWaitNanos(now), nanos) + loneTurnNanos <= 0) {
             // L4: the short lease has ended
-            work(now, Begins.IF_MARKED, nanos);
-        } else if (isFirst && !prepared && lasts) {
-            work(now, Begins.NOT_YET, nanos);
+            startAttempt(now, Begins.IF_MARKED, nanos);
+        } else if (isFirst && !hasLoadedArchive && lasts) {
+            startAttempt(now, Begins.NOT_YET, nanos);
         }
     }
 
@@ -292,15 +292,15 @@ final class GroupRestart {
     }
 
     /** Has the replica take what the archive has, and then begin if that is due. */
-    private void work(State seen, Begins begins, long nanos) {
-        if (working || nanos - nextAttemptNanos < 0) {
+    private void startAttempt(State seen, Begins begins, long nanos) {
+        if (isAttempting || nanos - nextAttemptNanos < 0) {
             return;
         }
-        working = true;
+        isAttempting = true;
         try {
             attempt.start(seen, begins, leaderlessSince, () -> isWanted(seen), worker)
                     .whenCompleteAsync(
-                            (wasMarked, failure) -> ended(seen, failure != null || wasMarked, problemOf(failure)),
+                            (wasMarked, failure) -> attemptEnded(seen, failure != null || wasMarked, problemOf(failure)),
                             environment.timers());
         } catch (RejectedExecutionException e) {
             LOG.debug("{} does not restart the group, because the node is being closed", replica.label(), e);
@@ -320,14 +320,14 @@ final class GroupRestart {
         return state != null && state.isSameWait(seen) && replica.endReason() == null;
     }
 
-    private synchronized void ended(State seen, boolean wasMarked, String failure) {
-        working = false;
+    private synchronized void attemptEnded(State seen, boolean wasMarked, String failure) {
+        isAttempting = false;
         if (!isWanted(seen)) {
             return;
         }
-        prepared = failure.isEmpty();
+        hasLoadedArchive = failure.isEmpty();
         isUnmarked |= !wasMarked;
-        nextAttemptNanos = environment.nanoTime() + (prepared && wasMarked ? LEADERLESS_NANOS : RETRY_NANOS);
+        nextAttemptNanos = environment.nanoTime() + (hasLoadedArchive && wasMarked ? LEADERLESS_NANOS : RETRY_NANOS);
         if (!failure.isEmpty() && !failure.equals(problem)) {
             LOG.error(
                     "{} the group cannot continue{}, and tries again: {}",

@@ -47,22 +47,22 @@ final class StoreLeaseRenewal {
 
     // Guarded by this.
     /** What the last read without a notice has shown; null before the first. */
-    private @Nullable UUID confirmed;
+    private @Nullable UUID confirmedLineage;
 
     /** When that read began. */
     private long readNanos;
     /** When the lease began: with the last commit before such a read. */
-    private long confirmedNanos;
+    private long leaseStartNanos;
     /** The lease does not count in earlier epochs. */
     private long firstEpoch;
 
     private long periodNanos;
     /** The newest configuration that the replica knew at {@link #knownNanos}. Later reads must contain it. */
-    private @Nullable Configuration known;
+    private @Nullable Configuration knownConfiguration;
 
     private long knownNanos;
     /** The configuration in which the last check has found a fresh, long lease. */
-    private @Nullable Configuration ample;
+    private @Nullable Configuration configurationWithLongLease;
 
     private long extraReadNanos;
     private boolean frozen;
@@ -87,29 +87,29 @@ final class StoreLeaseRenewal {
      * @param committedNanos when the server that has answered could last commit
      */
     synchronized void read(@Nullable State now, long begunNanos, long committedNanos) {
-        Configuration before = known != null && begunNanos - knownNanos > 0 ? known : null;
+        Configuration before = knownConfiguration != null && begunNanos - knownNanos > 0 ? knownConfiguration : null;
         boolean isBehind = before != null && RestartRules.isBehind(now == null ? null : now.configuration(), before);
         if (before != null && isBehind) {
             freeze(now, before);
         }
-        frozen(isBehind || now != null && now.group().isFrozen());
+        setFrozen(isBehind || now != null && now.group().isFrozen());
         rollback.read(now);
         holdProposals();
         if (now != null && !frozen) {
             follow(now, begunNanos, committedNanos);
         }
-        UUID lineage = confirmed;
+        UUID lineage = confirmedLineage;
         if (lineage != null) {
             replica.post(new Event.StoreConfirmed(
-                    lineage, readNanos, frozen ? 0 : periodNanos, firstEpoch, rollback.lastEpoch(), confirmedNanos));
+                    lineage, readNanos, frozen ? 0 : periodNanos, firstEpoch, rollback.lastEpoch(), leaseStartNanos));
         }
         noteKnown();
     }
 
     private void noteKnown() {
         Configuration newest = replica.standing().configuration();
-        if (newest != known) {
-            known = newest;
+        if (newest != knownConfiguration) {
+            knownConfiguration = newest;
             knownNanos = environment.nanoTime();
         }
     }
@@ -122,7 +122,7 @@ final class StoreLeaseRenewal {
         }
     }
 
-    private void frozen(boolean value) {
+    private void setFrozen(boolean value) {
         if (value && !frozen) {
             LOG.error(
                     "{} {} lost changes of this group's configuration: a backup was restored, or an"
@@ -158,14 +158,14 @@ final class StoreLeaseRenewal {
         UUID lineage = stored.configuration().lineage();
         periodNanos = Math.min(ownLeaseNanos, group.leaseNanos());
         if (group.notice() == null && !group.isClosed()) { // D1: no lease while there is a notice
-            if (!lineage.equals(confirmed) || committedNanos - confirmedNanos > 0) {
-                confirmedNanos = committedNanos; // D1: a primary that is cut off shows no later notice
+            if (!lineage.equals(confirmedLineage) || committedNanos - leaseStartNanos > 0) {
+                leaseStartNanos = committedNanos; // D1: a primary that is cut off shows no later notice
             }
-            confirmed = lineage;
+            confirmedLineage = lineage;
             readNanos = begunNanos;
             boolean isOwn = stored.configuration().leader().equals(replica.self());
             firstEpoch = isOwn ? 0 : stored.configuration().epoch(); // L4: a successor keeps the lineage
-        } else if (group.notice() != null && now.isMember(replica.self()) && runs() && !stepDown.leavesNotice(now)) {
+        } else if (group.notice() != null && now.isMember(replica.self()) && isRunning() && !stepDown.leavesNotice(now)) {
             register.offer(RestartRules.object(replica.self())); // D3: a running member prevents a new history
         }
         UUID own = replica.lineage();
@@ -177,35 +177,35 @@ final class StoreLeaseRenewal {
     }
 
     /** A replica that has not started may be about to refuse its log, and must not keep the others waiting. */
-    private boolean runs() {
+    private boolean isRunning() {
         return replica.standing().fault() == null
                 && replica.standing().role() != Role.RECOVERING
                 && !replica.shutdown().stopped().isDone();
     }
 
     /** Returns whether this replica is a member with a long lease, of which less than half is used. */
-    synchronized boolean isAmple() {
-        return ample != null
-                && ample == replica.standing().configuration()
+    synchronized boolean hasFreshLongLease() {
+        return configurationWithLongLease != null
+                && configurationWithLongLease == replica.standing().configuration()
                 && !holdsProposals
-                && environment.nanoTime() - confirmedNanos < periodNanos / 2;
+                && environment.nanoTime() - leaseStartNanos < periodNanos / 2;
     }
 
     /** Reads the register between two polls if the replica is a member whose lease is short, or half used up. */
     synchronized void renewIfHalfUsed() {
         noteKnown();
         long now = environment.nanoTime();
-        Configuration newest = known;
-        if (newest == null || frozen || !newest.isInSync(replica.self()) || !runs()) {
+        Configuration newest = knownConfiguration;
+        if (newest == null || frozen || !newest.isInSync(replica.self()) || !isRunning()) {
             return;
         }
-        boolean isLone = loneLeaseNanos < periodNanos
+        boolean hasShortLease = loneLeaseNanos < periodNanos
                 && newest.leader().equals(replica.self())
                 && WriteThroughIds.appliesTo(newest);
-        boolean isFresh = newest.lineage().equals(confirmed)
-                && now - confirmedNanos
-                        < (isLone ? Math.min(LONE_READ_NANOS, loneLeaseNanos / 5 * 2) : periodNanos / 2);
-        ample = isFresh && !isLone ? newest : null;
+        boolean isFresh = newest.lineage().equals(confirmedLineage)
+                && now - leaseStartNanos
+                        < (hasShortLease ? Math.min(LONE_READ_NANOS, loneLeaseNanos / 5 * 2) : periodNanos / 2);
+        configurationWithLongLease = isFresh && !hasShortLease ? newest : null;
         if ((!isFresh || rollback.isOpen()) && now - extraReadNanos >= EXTRA_READ_NANOS) {
             extraReadNanos = now;
             register.read();

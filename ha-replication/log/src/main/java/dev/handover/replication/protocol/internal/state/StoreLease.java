@@ -18,7 +18,7 @@ public final class StoreLease {
     private boolean required;
     private @Nullable UUID lineage;
     private long readNanos;
-    private long begunNanos;
+    private long startNanos;
     private long untilNanos = Long.MIN_VALUE;
     /** Reads that began up to this time do not count. */
     private long droppedNanos = Long.MIN_VALUE;
@@ -36,14 +36,14 @@ public final class StoreLease {
     }
 
     /** Replaces the lease by that of a read which has shown this lineage and no notice. */
-    public void confirmed(Event.StoreConfirmed read) {
+    public void renew(Event.StoreConfirmed read) {
         lastEpoch = read.lastEpoch();
         if (read.begunNanos() > droppedNanos) {
             lineage = read.lineage();
             firstEpoch = read.firstEpoch();
             readNanos = read.begunNanos();
-            begunNanos = read.committedNanos();
-            untilNanos = begunNanos + read.periodNanos();
+            startNanos = read.committedNanos();
+            untilNanos = startNanos + read.periodNanos();
         }
     }
 
@@ -52,7 +52,7 @@ public final class StoreLease {
         if (!required) {
             return Long.MAX_VALUE;
         }
-        return untilNanos == Long.MIN_VALUE ? untilNanos : begunNanos + Math.min(longestNanos, untilNanos - begunNanos);
+        return untilNanos == Long.MIN_VALUE ? untilNanos : startNanos + Math.min(longestNanos, untilNanos - startNanos);
     }
 
     /**
