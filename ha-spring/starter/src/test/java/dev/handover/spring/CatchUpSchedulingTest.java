@@ -159,8 +159,15 @@ class CatchUpSchedulingTest {
         public void bill() {}
     }
 
+    static class AtMostOnce {
+        @LeaderOnly
+        @Scheduled(cron = "0 0 2 * * *", zone = "UTC")
+        public void bill(ScheduledRun run) {}
+    }
+
     @ParameterizedTest
     @CsvSource({
+        "AtMostOnce, Add for example @CatchUp",
         "Everywhere, Add @LeaderOnly to the method",
         "Unscheduled, Give it one @Scheduled(cron",
         "Periodic, Give it one @Scheduled(cron",

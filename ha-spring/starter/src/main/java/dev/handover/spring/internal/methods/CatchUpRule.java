@@ -46,6 +46,16 @@ public record CatchUpRule(String leadership, CronSchedule schedule, Duration win
                 .forEach(CatchUpRule::leaderOnly);
     }
 
+    /** Refuses a scheduled method without the annotation that expects a run. Spring's refusal names no remedy. */
+    public static void checkTakesNoRun(Method method) {
+        if (List.of(method.getParameterTypes()).contains(ScheduledRun.class)) {
+            String name = method.getDeclaringClass().getSimpleName() + "." + method.getName();
+            throw new UnprotectedMethodException(
+                    name + " has a ScheduledRun parameter, which only a method with @CatchUp receives",
+                    "Add for example @CatchUp(\"6h\") if a run is safe to repeat, or remove the parameter.");
+        }
+    }
+
     private static LeaderOnly leaderOnly(Method method) {
         LeaderOnly rule = AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
         if (rule == null) {

@@ -96,6 +96,9 @@ public final class LeaderOnlyScheduling extends ScheduledAnnotationBeanPostProce
     @Override
     protected void processScheduled(Scheduled scheduled, Method method, Object bean) {
         CatchUp annotation = CatchUpRule.on(method);
+        if (annotation == null) {
+            CatchUpRule.checkTakesNoRun(method);
+        }
         CatchUpRule rule = annotation == null ? null : rule(method, annotation);
         if (!AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class)) {
             super.processScheduled(scheduled, method, bean);
