@@ -202,6 +202,8 @@ class GettingStartedIT {
     void shouldDoWhatBothPagesSay() throws Exception {
         OneFilePageTest.survivesKills(shell, directory.resolve("handover"), List.of("a"));
         followGettingStarted();
+        assertThat(directory.resolve("repository/dev/handover/ha-core"))
+                .isDirectoryRecursivelyContaining("glob:**-sources.jar");
         shell.run("cp -r ../handover/examples/recipes .. && cd ../recipes && mvn -q package");
         assertThat(directory.resolve("recipes/target/classes/Election.class")).exists();
     }
