@@ -3,6 +3,7 @@
     <encoder><pattern>%d{HH:mm:ss.SSS} %-5level %logger{0} - %msg%n</pattern></encoder>
   </appender>
   <logger name="dev.handover" level="INFO"/>
+  <logger name="dev.handover.replication.steps" level="DEBUG"/>
   <logger name="dev.handover.guard" level="ERROR"/>
   <root level="WARN"><appender-ref ref="out"/></root>
 </configuration>

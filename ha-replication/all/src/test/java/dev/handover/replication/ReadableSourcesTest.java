@@ -36,7 +36,6 @@ class ReadableSourcesTest {
     private static final Map<String, String> TABLES = Map.of(
             "MessageCodec.encode", "the fields of each message",
             "MessageCodec.type", "the number of each message",
-            "EventLog.accept", "the line in the log for each event",
             "CallsOnThis.visitInsn", "what each instruction does to the stack");
 
     @Test

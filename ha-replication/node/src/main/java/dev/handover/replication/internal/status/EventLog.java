@@ -1,16 +1,22 @@
 package dev.handover.replication.internal.status;
 
+import dev.handover.Configuration;
+import dev.handover.Role;
 import dev.handover.event.HaEvent;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.values.ElectionLines;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
-import org.slf4j.helpers.MessageFormatter;
 
-/** Logs the events that matter to operators, on the event thread. {@link RedundancyLog} has the redundancy. */
+/**
+ * Logs events, on the event thread. Results and failures are logged at INFO or above. The steps in between occur for
+ * each group at every start and release, so they go to {@link #STEPS}. {@link RedundancyLog} has the redundancy.
+ */
 public final class EventLog implements Consumer<HaEvent> {
+    /** Logs at DEBUG. Operators can enable it without the node's other debug output. */
+    static final Logger STEPS = Loggers.of("dev.handover.replication.steps");
+
     private static final Logger LOG = Loggers.of("dev.handover.replication");
 
     private final ElectionLines lines;
@@ -19,83 +25,66 @@ public final class EventLog implements Consumer<HaEvent> {
         this.lines = lines;
     }
 
-    private void info(HaEvent event, String pattern, @Nullable Object... arguments) {
-        if (LOG.isInfoEnabled()) {
-            String text = MessageFormatter.basicArrayFormat(pattern, arguments);
-            LOG.atLevel(lines.level(event.group(), Level.INFO, text))
-                    .log("[{} {}] {}", event.group(), event.node(), text);
+    @Override
+    public void accept(HaEvent event) {
+        if (event instanceof HaEvent.RoleChanged e) {
+            boolean isMember = e.to() == Role.LEADER || e.to() == Role.RECONCILING || e.to() == Role.FOLLOWER;
+            step(e, isMember, e.to() + " in epoch " + e.epoch() + " (was " + e.from() + "): " + e.reason());
+        } else if (event instanceof HaEvent.ConfigurationChanged e) {
+            Configuration now = e.configuration();
+            String members = "leader " + now.leader() + ", in sync " + now.inSync();
+            step(e, true, "epoch " + now.epoch() + ": " + members + " (" + now.reason() + ")");
+        } else if (event instanceof HaEvent.Paced e) {
+            log(e, Level.WARN, e.explained());
+        } else if (event instanceof HaEvent.Stalled e) {
+            log(e, e.over() ? Level.INFO : Level.WARN, e.detail());
+        } else if (event instanceof HaEvent.HistoryRestarted e) {
+            log(e, Level.ERROR, e.explained());
+        } else if (event instanceof HaEvent.EntrySkipped e) {
+            log(e, Level.WARN, e.explained());
+        } else if (event instanceof HaEvent.ReplicasDiffer e) {
+            log(e, Level.WARN, e.explained());
+        } else if (event instanceof HaEvent.TakeOver e) {
+            boolean isPlanned = e.step() == HaEvent.TakeOverStep.WON && !e.detail().contains("take-over from");
+            step(e, !isPlanned, "take-over " + e.step() + " for epoch " + e.epoch() + ": " + e.detail());
+        } else if (event instanceof HaEvent.Transfer e) {
+            boolean failed = e.step().isLast() && e.step() != HaEvent.TransferStep.SERVING;
+            String target = e.target() == null ? "" : " to " + e.target();
+            step(e, failed, "transfer" + target + " " + e.step() + " in epoch " + e.epoch() + ": " + e.detail());
+        } else if (event instanceof HaEvent.ReplicaFaulted e) {
+            log(e, Level.WARN, "FAULTED: " + e.reason());
+        } else if (event instanceof HaEvent.StoreRolledBack e) { // StoreMonitor logs Coordination events, once per node
+            log(e, e.over() ? Level.INFO : Level.WARN, e.explained());
+        } else if (event instanceof HaEvent.Storage e) {
+            log(e, e.finding().isAlarm() ? Level.WARN : Level.INFO, "disk: " + e.finding() + ": " + e.detail());
+        } else if (event instanceof HaEvent.Snapshot e) {
+            String text = "snapshot at index " + e.index() + " " + e.step() + ", " + e.bytes() + " bytes " + e.detail();
+            log(e, e.step().name().endsWith("_FAILED") ? Level.WARN : Level.INFO, text);
+        } else if (event instanceof HaEvent.Archive e) {
+            boolean isRoutine = e.step() == HaEvent.ArchiveStep.STARTED || e.step() == HaEvent.ArchiveStep.SNAPSHOT;
+            Level level = e.step().isAlarm() ? Level.WARN : isRoutine ? Level.DEBUG : Level.INFO;
+            log(e, level, "archive at index " + e.index() + " " + e.step() + ": " + e.detail());
+        } else if (event instanceof HaEvent.ColourSwitch e) {
+            boolean failed = e.step() == HaEvent.SwitchStep.ROLL_BACK || e.step() == HaEvent.SwitchStep.ABORTED;
+            String text = "switch of " + e.service() + " from " + e.from() + " to " + e.to() + ": " + e.step() + ", "
+                    + e.live() + " is live in generation " + e.generation() + ": " + e.detail();
+            log(e, failed ? Level.WARN : Level.INFO, text);
+        } else if (event instanceof HaEvent.PartitionBalance e) {
+            boolean isRoutine = e.step() == HaEvent.BalanceStep.SPREADING || e.step() == HaEvent.BalanceStep.MOVED;
+            Level level = e.step() == HaEvent.BalanceStep.TO_AND_FRO ? Level.WARN : Level.INFO;
+            log(e, isRoutine ? Level.DEBUG : level, "partitions " + e.partitions() + " " + e.step() + ": " + e.detail());
+        } else if (event instanceof HaEvent.PeerConnection e) { // the transport logs it once for all groups
+            String peer = " with " + e.peer();
+            log(e, Level.DEBUG, e.lost() == null ? "connected" + peer : "lost the connection" + peer + ": " + e.lost());
         }
     }
 
-    @Override
-    public void accept(HaEvent event) {
-        String label = "[" + event.group() + " " + event.node() + "]";
-        if (event instanceof HaEvent.RoleChanged e) {
-            info(event, "{} in epoch {} (was {}): {}", e.to(), e.epoch(), e.from(), e.reason());
-        } else if (event instanceof HaEvent.ConfigurationChanged e) {
-            info(
-                    event,
-                    "epoch {}: leader {}, in sync {} ({})",
-                    e.configuration().epoch(),
-                    e.configuration().leader(),
-                    e.configuration().inSync(),
-                    e.configuration().reason());
-        } else if (event instanceof HaEvent.Paced e) {
-            LOG.warn("{} {}", label, e.explained());
-        } else if (event instanceof HaEvent.Stalled e) {
-            LOG.atLevel(e.over() ? Level.INFO : Level.WARN).log("{} {}", label, e.detail());
-        } else if (event instanceof HaEvent.HistoryRestarted e) {
-            LOG.error("{} {}", label, e.explained());
-        } else if (event instanceof HaEvent.EntrySkipped e) {
-            LOG.warn("{} {}", label, e.explained());
-        } else if (event instanceof HaEvent.ReplicasDiffer e) {
-            LOG.warn("{} {}", label, e.explained());
-        } else if (event instanceof HaEvent.TakeOver e) {
-            info(event, "take-over {} for epoch {}: {}", e.step(), e.epoch(), e.detail());
-        } else if (event instanceof HaEvent.Transfer e) {
-            info(
-                    event,
-                    "transfer{} {} in epoch {}: {}",
-                    e.target() == null ? "" : " to " + e.target(),
-                    e.step(),
-                    e.epoch(),
-                    e.detail());
-        } else if (event instanceof HaEvent.ReplicaFaulted e) {
-            LOG.warn("{} FAULTED: {}", label, e.reason());
-        } else if (event instanceof HaEvent.StoreRolledBack e) { // StoreMonitor logs Coordination events, once per node
-            LOG.atLevel(e.over() ? Level.INFO : Level.WARN).log("{} {}", label, e.explained());
-        } else if (event instanceof HaEvent.Storage e) {
-            LOG.atLevel(e.finding().isAlarm() ? Level.WARN : Level.INFO)
-                    .log("{} disk: {}: {}", label, e.finding(), e.detail());
-        } else if (event instanceof HaEvent.Snapshot e) {
-            boolean failed = e.step().name().endsWith("_FAILED");
-            LOG.atLevel(failed ? Level.WARN : Level.INFO)
-                    .log("{} snapshot at index {} {}, {} bytes {}", label, e.index(), e.step(), e.bytes(), e.detail());
-        } else if (event instanceof HaEvent.Archive e) {
-            LOG.atLevel(e.step().isAlarm() ? Level.WARN : lines.level(e.group(), Level.INFO, e.step() + e.detail()))
-                    .log("{} archive at index {} {}: {}", label, e.index(), e.step(), e.detail());
-        } else if (event instanceof HaEvent.ColourSwitch e) {
-            boolean well = e.step() != HaEvent.SwitchStep.ROLL_BACK && e.step() != HaEvent.SwitchStep.ABORTED;
-            LOG.atLevel(well ? Level.INFO : Level.WARN)
-                    .log(
-                            "{} switch of {} from {} to {}: {}, {} is live in generation {}: {}",
-                            label,
-                            e.service(),
-                            e.from(),
-                            e.to(),
-                            e.step(),
-                            e.live(),
-                            e.generation(),
-                            e.detail());
-        } else if (event instanceof HaEvent.PartitionBalance e) {
-            LOG.atLevel(e.step() == HaEvent.BalanceStep.TO_AND_FRO ? Level.WARN : Level.INFO)
-                    .log("{} partitions {} {}: {}", label, e.partitions(), e.step(), e.detail());
-        } else if (event instanceof HaEvent.PeerConnection e) {
-            if (e.lost() == null) {
-                info(event, "connected with {}", e.peer());
-            } else {
-                info(event, "lost the connection with {}: {}", e.peer(), e.lost());
-            }
-        }
+    /** Logs a notable step at INFO, unless another election has just logged the same. */
+    private void step(HaEvent event, boolean isNotable, String text) {
+        log(event, isNotable && LOG.isInfoEnabled() ? lines.level(event.group(), Level.INFO, text) : Level.DEBUG, text);
+    }
+
+    private static void log(HaEvent event, Level level, String text) {
+        (level == Level.DEBUG ? STEPS : LOG).atLevel(level).log("[{} {}] {}", event.group(), event.node(), text);
     }
 }

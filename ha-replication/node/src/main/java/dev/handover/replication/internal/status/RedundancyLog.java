@@ -38,7 +38,7 @@ final class RedundancyLog {
         this.writer = writer;
     }
 
-    /** Logs a change. */
+    /** Logs a change. It is routine unless it begins or ends a warning, or writes are refused. */
     void changed(Redundancy now, String why, Predicate<NodeId> stopsInOrder, long nowNanos) {
         Redundancy before = last;
         boolean lost = before != null
@@ -49,8 +49,9 @@ final class RedundancyLog {
         }
         last = now;
         reason = why;
+        boolean isNotable = warned || now.level() == Redundancy.Level.REFUSING;
         warned = !isFull(now) && (warned || lost);
-        write(now, why);
+        write(warned ? Level.WARN : isNotable ? Level.INFO : Level.DEBUG, now, why);
     }
 
     /**
@@ -64,7 +65,7 @@ final class RedundancyLog {
             warned = false;
         } else if (!warned && !isFull(now) && nowNanos - sinceNanos >= TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS)) {
             warned = true;
-            write(now, "not full after " + TIMEOUT_SECONDS + " s; " + reason);
+            write(Level.WARN, now, "not full after " + TIMEOUT_SECONDS + " s; " + reason);
         }
     }
 
@@ -72,11 +73,11 @@ final class RedundancyLog {
         return redundancy.level() == Redundancy.Level.FULL;
     }
 
-    private void write(Redundancy now, String why) {
-        Level level = warned ? Level.WARN : Level.INFO;
+    private void write(Level level, Redundancy now, String why) {
         writer.execute(() -> {
             String text = describe(now, why);
-            LOG.atLevel(levels.apply(level, text)).log("{} {}", label, text);
+            Logger logger = level == Level.DEBUG ? EventLog.STEPS : LOG;
+            logger.atLevel(levels.apply(level, text)).log("{} {}", label, text);
         });
     }
 

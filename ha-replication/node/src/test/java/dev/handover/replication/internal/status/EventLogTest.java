@@ -2,6 +2,7 @@ package dev.handover.replication.internal.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -27,6 +28,32 @@ class EventLogTest {
                 new HaEvent.RoleChanged(now, NODE, GROUP, Role.LEADER, Role.FOLLOWER, 7, FORGED),
                 new HaEvent.PeerConnection(now, NODE, GROUP, NodeId.of("b"), FORGED),
                 new HaEvent.ReplicaFaulted(now, NODE, GROUP, FORGED));
+        assertThat(logged(events))
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .hasSize(events.size())
+                .allSatisfy(line -> assertThat(line)
+                        .startsWith("[orders a]")
+                        .contains("bye\\n12:00:00 WARN")
+                        .doesNotContain("\n"));
+    }
+
+    @Test
+    void shouldLogFailuresAtInfoButNotTheStepsOfAPlannedChange() {
+        Instant now = Instant.now();
+        NodeId peer = NodeId.of("b");
+        List<HaEvent> events = List.of(
+                new HaEvent.PeerConnection(now, NODE, GROUP, peer, null),
+                new HaEvent.RoleChanged(now, NODE, GROUP, Role.RECOVERING, Role.LEARNER, 6, "new group"),
+                new HaEvent.TakeOver(now, NODE, GROUP, HaEvent.TakeOverStep.WON, 7, 0, "transfer from b"),
+                new HaEvent.TakeOver(now, NODE, GROUP, HaEvent.TakeOverStep.WON, 9, 0, "take-over from b"));
+
+        assertThat(logged(events))
+                .filteredOn(line -> line.getLevel().isGreaterOrEqual(Level.INFO))
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .containsExactly("[orders a] take-over WON for epoch 9: take-over from b");
+    }
+
+    private static List<ILoggingEvent> logged(List<HaEvent> events) {
         Logger logger = (Logger) LoggerFactory.getLogger("dev.handover.replication");
         ListAppender<ILoggingEvent> appender = new ListAppender<>();
         appender.start();
@@ -36,12 +63,6 @@ class EventLogTest {
         } finally {
             logger.detachAppender(appender);
         }
-        assertThat(appender.list)
-                .extracting(ILoggingEvent::getFormattedMessage)
-                .hasSize(events.size())
-                .allSatisfy(line -> assertThat(line)
-                        .startsWith("[orders a]")
-                        .contains("bye\\n12:00:00 WARN")
-                        .doesNotContain("\n"));
+        return appender.list;
     }
 }

@@ -52,9 +52,13 @@ class RedundancyLogTest {
     }
 
     private List<String> warnings(String part) {
+        return lines(Level.WARN, part);
+    }
+
+    private List<String> lines(Level level, String part) {
         synchronized (appender) {
             return appender.list.stream()
-                    .filter(line -> line.getLevel() == Level.WARN)
+                    .filter(line -> line.getLevel() == level)
                     .map(ILoggingEvent::getFormattedMessage)
                     .filter(line -> line.contains(part))
                     .toList();
@@ -70,6 +74,17 @@ class RedundancyLogTest {
 
         has(200, 200, Redundancy.Level.REDUCED, "a", "c");
         assertThat(warnings()).singleElement().asString().contains("redundancy REDUCED: in sync [a, c]");
+    }
+
+    @Test
+    void shouldReportFullRedundancyOnlyAfterAWarning() {
+        has(0, 1, Redundancy.Level.LAST_COPY, "a");
+        has(1, 2, Redundancy.Level.FULL, "a", "b");
+        assertThat(lines(Level.INFO, LABEL)).isEmpty();
+
+        has(2, 3, Redundancy.Level.LAST_COPY, "a");
+        has(3, 4, Redundancy.Level.FULL, "a", "c");
+        assertThat(lines(Level.INFO, LABEL)).singleElement().asString().contains("redundancy FULL");
     }
 
     @Test
