@@ -247,7 +247,10 @@ final class GroupRestart {
         boolean isFirst = !hasState || best != null && best.replica().equals(replica.self()); // E3: any copy will do
         Set<NodeId> announced =
                 replica.node().members().stream().map(Member::node).collect(Collectors.toSet());
-        if (hasState && !isAttempting && nanos - nextAttemptNanos >= 0 && RestartRules.replaces(own, notice, announced)) {
+        if (hasState
+                && !isAttempting
+                && nanos - nextAttemptNanos >= 0
+                && RestartRules.replaces(own, notice, announced)) {
             register.offer(RestartRules.claim(own, announced));
         }
         long waited = nanos - presentWait().learnedNanos;
@@ -300,7 +303,8 @@ final class GroupRestart {
         try {
             attempt.start(seen, begins, leaderlessSince, () -> isWanted(seen), worker)
                     .whenCompleteAsync(
-                            (wasMarked, failure) -> attemptEnded(seen, failure != null || wasMarked, problemOf(failure)),
+                            (wasMarked, failure) ->
+                                    attemptEnded(seen, failure != null || wasMarked, problemOf(failure)),
                             environment.timers());
         } catch (RejectedExecutionException e) {
             LOG.debug("{} does not restart the group, because the node is being closed", replica.label(), e);

@@ -165,7 +165,10 @@ final class StoreLeaseRenewal {
             readNanos = begunNanos;
             boolean isOwn = stored.configuration().leader().equals(replica.self());
             firstEpoch = isOwn ? 0 : stored.configuration().epoch(); // L4: a successor keeps the lineage
-        } else if (group.notice() != null && now.isMember(replica.self()) && isRunning() && !stepDown.leavesNotice(now)) {
+        } else if (group.notice() != null
+                && now.isMember(replica.self())
+                && isRunning()
+                && !stepDown.leavesNotice(now)) {
             register.offer(RestartRules.object(replica.self())); // D3: a running member prevents a new history
         }
         UUID own = replica.lineage();

@@ -45,7 +45,8 @@ public final class EventLog implements Consumer<HaEvent> {
         } else if (event instanceof HaEvent.ReplicasDiffer e) {
             log(e, Level.WARN, e.explained());
         } else if (event instanceof HaEvent.TakeOver e) {
-            boolean isPlanned = e.step() == HaEvent.TakeOverStep.WON && !e.detail().contains("take-over from");
+            boolean isPlanned =
+                    e.step() == HaEvent.TakeOverStep.WON && !e.detail().contains("take-over from");
             step(e, !isPlanned, "take-over " + e.step() + " for epoch " + e.epoch() + ": " + e.detail());
         } else if (event instanceof HaEvent.Transfer e) {
             boolean failed = e.step().isLast() && e.step() != HaEvent.TransferStep.SERVING;
@@ -72,7 +73,10 @@ public final class EventLog implements Consumer<HaEvent> {
         } else if (event instanceof HaEvent.PartitionBalance e) {
             boolean isRoutine = e.step() == HaEvent.BalanceStep.SPREADING || e.step() == HaEvent.BalanceStep.MOVED;
             Level level = e.step() == HaEvent.BalanceStep.TO_AND_FRO ? Level.WARN : Level.INFO;
-            log(e, isRoutine ? Level.DEBUG : level, "partitions " + e.partitions() + " " + e.step() + ": " + e.detail());
+            log(
+                    e,
+                    isRoutine ? Level.DEBUG : level,
+                    "partitions " + e.partitions() + " " + e.step() + ": " + e.detail());
         } else if (event instanceof HaEvent.PeerConnection e) { // the transport logs it once for all groups
             String peer = " with " + e.peer();
             log(e, Level.DEBUG, e.lost() == null ? "connected" + peer : "lost the connection" + peer + ": " + e.lost());
