@@ -31,6 +31,7 @@ final class Restart {
     }
 
     void handle(Event.OfDisposable event) {
+        LeaderRole leading = roles.leading();
         if (event instanceof Event.StoreConfirmed read) {
             renewStoreLease(read);
         } else if (event instanceof Event.Archived archived) {
@@ -44,16 +45,10 @@ final class Restart {
             adoptHistory(next);
         } else if (event instanceof Event.Inherited inherited) {
             appendInherited(inherited.lineage(), inherited.written());
-        } else if (event instanceof Event.GiveWay wish) {
-            LeaderRole leading = roles.leading();
-            if (leading != null) {
-                leading.giveWay(wish.wanted());
-            }
-        } else if (event instanceof Event.WrittenThrough batch) {
-            LeaderRole leading = roles.leading();
-            if (leading != null) {
-                leading.writtenThrough(batch);
-            }
+        } else if (event instanceof Event.GiveWay wish && leading != null) {
+            leading.giveWay(wish.wanted());
+        } else if (event instanceof Event.WrittenThrough batch && leading != null) {
+            leading.writtenThrough(batch);
         }
     }
 
