@@ -49,8 +49,8 @@ class ManualFragmentsTest {
             new Reader("GettingStartedIT", "start/plain-java.md", "import "),
             new Reader("StartPageIT", "start/spring-boot.md", "@Component\nclass Billing"),
             new Reader("SharedPageTest", "start/spring-boot.md", "record Price"),
-            new Reader("NightlyJobPageIT", "guides/jobs.md", "@Component\nclass Billing {\n    private final Bills"),
             new Reader("PartitionJobsTest", "guides/partitions.md", "import dev.handover.replication.HaNode;"),
+            new Reader("NightlyJobPageIT", "guides/jobs.md", "import dev.handover.fencing"),
             new Reader("ReadmeStepsIT", "../README.md", "@RestController\nclass Stock"),
             new Reader("ColouredWorkTest", "guides/consumers.md", "@Configuration\nclass Polling"),
             new Reader("ReleasePipelineTest", "guides/blue-green-setup.md", "import "),
@@ -90,6 +90,8 @@ class ManualFragmentsTest {
             "assertThat(Continuity.of(node).proofs()).isNotEmpty();",
             ".continuityTargets(",
             "",
+            "new GuardMetrics",
+            "assertThat(registry.getMeters()).isNotEmpty(); registry.clear();",
             "new HandoverMetrics",
             "assertThat(registry.getMeters()).isNotEmpty();");
 

@@ -6,9 +6,16 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * What a replica of a disposable group does while it runs: it holds the store lease (D1), takes committed entries from
- * the archive and those that a lone leader has written through (L4), and continues in a new history that contains
- * everything that it has applied (D4).
+ * Handles the events by which a disposable group survives the loss of all its members. The node's package
+ * {@code replication.internal.disposable} explains the mechanism, does the I/O, and sends these events:
+ *
+ * <ul>
+ * <li>A read of the store renews the lease without which a leader must not serve (D1).
+ * <li>A replica without a leader fills its log from the archive, and with the entries that the last leader has written
+ *     through to the database (L4).
+ * <li>A replica has replaced the members, and begun a new history. This replica follows if that contains everything
+ *     that it has applied, and otherwise stops (D4).
+ * </ul>
  */
 final class Restart {
     private final ReplicaState state;
@@ -24,34 +31,29 @@ final class Restart {
     }
 
     void handle(Event.OfDisposable event) {
+        LeaderRole leading = roles.leading();
         if (event instanceof Event.StoreConfirmed read) {
-            confirmed(read);
+            renewStoreLease(read);
         } else if (event instanceof Event.Archived archived) {
-            archived(archived);
+            appendArchived(archived);
         } else if (event instanceof Event.LostEpoch lost) {
             if (lost.lineage().equals(state.lineage)) {
                 roles.adopt(lost.epoch());
                 roles.settle();
             }
         } else if (event instanceof Event.NewHistory next) {
-            newHistory(next);
+            adoptHistory(next);
         } else if (event instanceof Event.Inherited inherited) {
-            inherited(inherited.lineage(), inherited.written());
-        } else if (event instanceof Event.GiveWay wish) {
-            LeaderRole leading = roles.leading();
-            if (leading != null) {
-                leading.giveWay(wish.wanted());
-            }
-        } else if (event instanceof Event.WrittenThrough batch) {
-            LeaderRole leading = roles.leading();
-            if (leading != null) {
-                leading.writtenThrough(batch);
-            }
+            appendInherited(inherited.lineage(), inherited.written());
+        } else if (event instanceof Event.GiveWay wish && leading != null) {
+            leading.giveWay(wish.wanted());
+        } else if (event instanceof Event.WrittenThrough batch && leading != null) {
+            leading.writtenThrough(batch);
         }
     }
 
-    private void confirmed(Event.StoreConfirmed read) {
-        state.storeLease.confirmed(read);
+    private void renewStoreLease(Event.StoreConfirmed read) {
+        state.storeLease.renew(read);
         LeaderRole leading = roles.leading();
         if (leading != null) {
             leading.storeLeaseRenewed();
@@ -59,7 +61,7 @@ final class Restart {
     }
 
     /** Entries that do not fit any more are ignored. The sender notices that by the commit index. */
-    private void archived(Event.Archived archived) {
+    private void appendArchived(Event.Archived archived) {
         List<LogEntry> entries = archived.entries();
         LogEntry last = entries.get(entries.size() - 1);
         long before = entries.get(0).index() - 1;
@@ -74,7 +76,7 @@ final class Restart {
     }
 
     /** L4: takes the entries like a late {@code Append}, unless the log has entries of a later leader. */
-    private void inherited(UUID lineage, Effect.WriteThrough written) {
+    private void appendInherited(UUID lineage, Effect.WriteThrough written) {
         Configuration known = agent.configuration();
         if (!lineage.equals(state.lineage)
                 || known == null
@@ -98,7 +100,7 @@ final class Restart {
         }
     }
 
-    private void newHistory(Event.NewHistory next) {
+    private void adoptHistory(Event.NewHistory next) {
         Configuration configuration = next.configuration().configuration();
         if (!state.started
                 || configuration.lineage().equals(state.lineage)

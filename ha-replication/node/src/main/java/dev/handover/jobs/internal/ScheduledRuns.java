@@ -16,8 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The runs of a schedule that belongs to the cluster. The leader <i>claims</i> each attempt in the store first, and
- * gives the claim back if the method does not begin. A {@link RunPolicy} says what is repeated. Any thread.
+ * Carries out the runs of one schedule while this instance leads. Before each attempt, the leader <i>claims</i> it: it
+ * writes the attempt into the schedule's record by compare-and-set. So two leaders cannot both begin it, and a
+ * successor knows what was begun. The claim is given back if the method does not begin. A {@link RunPolicy} decides
+ * what is repeated. Any thread.
  *
  * <pre>
  * Following ──▶ Reading ──▶ Waiting ──▶ Claiming
@@ -85,7 +87,7 @@ final class ScheduledRuns implements DueRuns {
     private @Nullable ScheduleTerm former;
     private volatile int running;
     /** The run whose work goes on without the scheduler's thread. */
-    private volatile @Nullable Tick detached;
+    private volatile @Nullable Tick detachedRun;
     /** Whether a run is due that the last check could not carry out. */
     private boolean isHeldUp;
 
@@ -137,7 +139,7 @@ final class ScheduledRuns implements DueRuns {
 
     /** Takes no lock, because the event loop asks. */
     boolean isAtWork() {
-        Tick last = detached;
+        Tick last = detachedRun;
         return running > 0 || (last != null && last.isAtWork());
     }
 
@@ -257,8 +259,8 @@ final class ScheduledRuns implements DueRuns {
             warnOf(store.problem());
             store.retry();
         }
-        if (state.term() == null && detached != null && !isAtWork() && former != null) {
-            detached = null;
+        if (state.term() == null && detachedRun != null && !isAtWork() && former != null) {
+            detachedRun = null;
             former.end(false);
         }
         if (state instanceof Closed) {
@@ -446,8 +448,8 @@ final class ScheduledRuns implements DueRuns {
         } else {
             made.term.giveBack(made.claim);
         }
-        if (detached == null || !detached.isAtWork()) {
-            detached = tick.refusal() == null && tick.outcome() == null ? tick : null;
+        if (detachedRun == null || !detachedRun.isAtWork()) {
+            detachedRun = tick.refusal() == null && tick.outcome() == null ? tick : null;
         }
         if (made.term == state.term()) {
             made.term.save(isAtWork() || state instanceof Claiming);
@@ -470,7 +472,7 @@ final class ScheduledRuns implements DueRuns {
     @Override
     public synchronized CompletableFuture<?> release() {
         giveBack();
-        ScheduleTerm ending = state.term() != null || detached == null ? state.term() : former;
+        ScheduleTerm ending = state.term() != null || detachedRun == null ? state.term() : former;
         if (ending != null) {
             former = ending;
             ending.end(isAtWork());

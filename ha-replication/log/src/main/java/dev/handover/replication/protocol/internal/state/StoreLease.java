@@ -4,12 +4,21 @@ import dev.handover.replication.protocol.Event;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The time for which a replica of a disposable group may rely on a read of the group's register (D1). */
+/**
+ * The store lease: the time for which a leader may serve without reading the configuration store again (D1).
+ *
+ * <p>Disposable instances never return, so new instances must be able to replace all members of a group. They cannot
+ * tell dead members from members that are cut off. So they store a notice of their intent, and wait for longer than
+ * this lease. Only a read that shows no notice renews the lease, so the old leader has stopped by then.
+ *
+ * <p>This class only holds the times. The node's {@code StoreLeaseRenewal} reads the store, and {@code Quorum} checks
+ * the lease before commits and reads.
+ */
 public final class StoreLease {
     private boolean required;
     private @Nullable UUID lineage;
     private long readNanos;
-    private long begunNanos;
+    private long startNanos;
     private long untilNanos = Long.MIN_VALUE;
     /** Reads that began up to this time do not count. */
     private long droppedNanos = Long.MIN_VALUE;
@@ -27,14 +36,14 @@ public final class StoreLease {
     }
 
     /** Replaces the lease by that of a read which has shown this lineage and no notice. */
-    public void confirmed(Event.StoreConfirmed read) {
+    public void renew(Event.StoreConfirmed read) {
         lastEpoch = read.lastEpoch();
         if (read.begunNanos() > droppedNanos) {
             lineage = read.lineage();
             firstEpoch = read.firstEpoch();
             readNanos = read.begunNanos();
-            begunNanos = read.committedNanos();
-            untilNanos = begunNanos + read.periodNanos();
+            startNanos = read.committedNanos();
+            untilNanos = startNanos + read.periodNanos();
         }
     }
 
@@ -43,7 +52,7 @@ public final class StoreLease {
         if (!required) {
             return Long.MAX_VALUE;
         }
-        return untilNanos == Long.MIN_VALUE ? untilNanos : begunNanos + Math.min(longestNanos, untilNanos - begunNanos);
+        return untilNanos == Long.MIN_VALUE ? untilNanos : startNanos + Math.min(longestNanos, untilNanos - startNanos);
     }
 
     /**
