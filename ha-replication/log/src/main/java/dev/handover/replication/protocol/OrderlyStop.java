@@ -62,7 +62,7 @@ final class OrderlyStop {
         }
         LeaderRole leading = roles.leading();
         if (leading != null) {
-            drainUnlessHeirComes(leading);
+            drainUnlessSuccessorIsExpected(leading);
         }
     }
 
@@ -70,7 +70,7 @@ final class OrderlyStop {
      * R29: standbys cannot take over by themselves, and a disposable leader never returns. The leader therefore serves
      * until it has handed over, if that can be expected.
      */
-    private void drainUnlessHeirComes(LeaderRole leading) {
+    private void drainUnlessSuccessorIsExpected(LeaderRole leading) {
         if (state.now < heirDeadlineNanos
                 && !leading.isDraining()
                 && leading.selection().expectsHeir()) {
@@ -91,7 +91,7 @@ final class OrderlyStop {
         }
         LeaderRole leading = roles.leading();
         if (leading != null) {
-            drainUnlessHeirComes(leading);
+            drainUnlessSuccessorIsExpected(leading);
         }
         String how = leading == null ? left() : leading.drained();
         if (how == null) {

@@ -86,7 +86,7 @@ final class Quorum {
 
     /** L1: returns whether the database still lacks the barrier. */
     boolean awaitsTable() {
-        return through.held() < barrierIndex;
+        return through.commitLimit() < barrierIndex;
     }
 
     long barrierIndex() {
@@ -292,7 +292,7 @@ final class Quorum {
             }
         }
         held = Math.min(held, heldByLeaseHolders()); // R30: a lease holder has every committed entry
-        held = Math.min(held, through.held()); // L1: with write-through, the table has every committed entry
+        held = Math.min(held, through.commitLimit()); // L1: with write-through, the table has all commits
         // R5: a commit needs minInSync members and the barrier
         if (group.configuration.inSync().size() < group.configuration.minInSync() || held < barrierIndex) {
             return;

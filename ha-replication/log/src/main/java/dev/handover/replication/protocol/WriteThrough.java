@@ -71,7 +71,7 @@ final class WriteThrough {
     }
 
     /** Returns the index up to which the database lets this leader commit. */
-    long held() {
+    long commitLimit() {
         return isOn() ? storedIndex : Long.MAX_VALUE;
     }
 }
