@@ -153,62 +153,24 @@ public record ProtocolOptions(
 
     /** Returns a copy with other times of failure detection. */
     public ProtocolOptions withDetection(Duration heartbeat, Duration failureTimeout) {
-        return new ProtocolOptions(
+        return copy(
                 heartbeat.toNanos(),
                 failureTimeout.toNanos(),
-                casRetryNanos,
-                drainTimeoutNanos,
                 minInSync,
                 featureLevel,
                 learner,
-                maxAppendBytes,
-                maxInFlightBytes,
-                maxUncommittedBytes,
-                maxUnappliedBytes,
-                tailBytes,
-                joinLagEntries,
                 snapshotMarginEntries,
                 leases);
     }
 
     /** Returns a copy with another minimum size of the in-sync set, below which a new group refuses writes. */
     public ProtocolOptions withMinInSync(int value) {
-        return new ProtocolOptions(
-                heartbeatNanos,
-                failureTimeoutNanos,
-                casRetryNanos,
-                drainTimeoutNanos,
-                value,
-                featureLevel,
-                learner,
-                maxAppendBytes,
-                maxInFlightBytes,
-                maxUncommittedBytes,
-                maxUnappliedBytes,
-                tailBytes,
-                joinLagEntries,
-                snapshotMarginEntries,
-                leases);
+        return copy(heartbeatNanos, failureTimeoutNanos, value, featureLevel, learner, snapshotMarginEntries, leases);
     }
 
     /** Returns a copy with another number of entries that stay in the log before the newest snapshot. */
     public ProtocolOptions withSnapshotMarginEntries(long value) {
-        return new ProtocolOptions(
-                heartbeatNanos,
-                failureTimeoutNanos,
-                casRetryNanos,
-                drainTimeoutNanos,
-                minInSync,
-                featureLevel,
-                learner,
-                maxAppendBytes,
-                maxInFlightBytes,
-                maxUncommittedBytes,
-                maxUnappliedBytes,
-                tailBytes,
-                joinLagEntries,
-                value,
-                leases);
+        return copy(heartbeatNanos, failureTimeoutNanos, minInSync, featureLevel, learner, value, leases);
     }
 
     /**
@@ -216,61 +178,37 @@ public record ProtocolOptions(
      * of its nodes still run an older release.
      */
     public ProtocolOptions withFeatureLevel(int value) {
-        return new ProtocolOptions(
-                heartbeatNanos,
-                failureTimeoutNanos,
-                casRetryNanos,
-                drainTimeoutNanos,
-                minInSync,
-                value,
-                learner,
-                maxAppendBytes,
-                maxInFlightBytes,
-                maxUncommittedBytes,
-                maxUnappliedBytes,
-                tailBytes,
-                joinLagEntries,
-                snapshotMarginEntries,
-                leases);
+        return copy(heartbeatNanos, failureTimeoutNanos, minInSync, value, learner, snapshotMarginEntries, leases);
     }
 
     /** Returns a copy for a replica that only follows (R22), or for one that does not. */
     public ProtocolOptions withLearner(boolean value) {
-        return new ProtocolOptions(
-                heartbeatNanos,
-                failureTimeoutNanos,
-                casRetryNanos,
-                drainTimeoutNanos,
-                minInSync,
-                featureLevel,
-                value,
-                maxAppendBytes,
-                maxInFlightBytes,
-                maxUncommittedBytes,
-                maxUnappliedBytes,
-                tailBytes,
-                joinLagEntries,
-                snapshotMarginEntries,
-                leases);
+        return copy(heartbeatNanos, failureTimeoutNanos, minInSync, featureLevel, value, snapshotMarginEntries, leases);
     }
 
     /** Returns a copy with these leases for reads. */
     public ProtocolOptions withLeases(LeaseOptions value) {
+        return copy(
+                heartbeatNanos, failureTimeoutNanos, minInSync, featureLevel, learner, snapshotMarginEntries, value);
+    }
+
+    private ProtocolOptions copy(
+            long heartbeat, long failure, int fewest, int level, boolean follows, long margin, LeaseOptions reads) {
         return new ProtocolOptions(
-                heartbeatNanos,
-                failureTimeoutNanos,
+                heartbeat,
+                failure,
                 casRetryNanos,
                 drainTimeoutNanos,
-                minInSync,
-                featureLevel,
-                learner,
+                fewest,
+                level,
+                follows,
                 maxAppendBytes,
                 maxInFlightBytes,
                 maxUncommittedBytes,
                 maxUnappliedBytes,
                 tailBytes,
                 joinLagEntries,
-                snapshotMarginEntries,
-                value);
+                margin,
+                reads);
     }
 }
