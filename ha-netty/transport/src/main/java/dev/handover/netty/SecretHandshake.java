@@ -98,7 +98,8 @@ final class SecretHandshake {
                     tls
                             ? "refused by " + accepting + ": " + Tls.SPOKEN_HERE
                             : "the process there uses no secret, so it is not node " + accepting
-                                    + " of this cluster. The address is an old or a wrong one");
+                                    + " of this cluster. The address is an old or a wrong one. If that node has a"
+                                    + " fixed id and this one is disposable, stop all nodes with fixed ids first");
         } else if (known == null && type == Wire.KNOCK) {
             return knocked(SecretFrames.readKnock(in));
         } else if (known != null && type == Wire.PROOF) {
