@@ -16,7 +16,7 @@ public final class LeaderContact {
 
     public LeaderContact(Replica replica) {
         this.replica = replica;
-        core = replica.snapshots().core();
+        core = replica.driver().core();
     }
 
     /** Returns the age of the last finding, and asks the event loop for another. It grows if the loop hangs. */

@@ -148,6 +148,10 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
         return shutdown.ended ? core.servedIndex() : 0; // D5: only after the end
     }
 
+    ReplicaStatus core() {
+        return core;
+    }
+
     public long commitIndex() {
         return core.commitIndex();
     }

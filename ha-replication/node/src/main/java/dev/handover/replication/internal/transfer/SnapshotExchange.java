@@ -75,9 +75,4 @@ public final class SnapshotExchange {
     public void stopSending() {
         thread.run(transfer::stopSending);
     }
-
-    /** Returns the status of the protocol core, which only the event loop may read. */
-    public ReplicaStatus core() {
-        return core;
-    }
 }
