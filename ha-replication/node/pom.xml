@@ -107,7 +107,7 @@
                 <exclude>dev/handover/replication/CheckedOutbox*</exclude>
                 <exclude>dev/handover/replication/InMemory*</exclude>
                 <exclude>dev/handover/replication/TestNodes*</exclude>
-                <exclude>%regex[dev.handover.testkit.(?!SimulatedClusters).*]</exclude>
+                <exclude>%regex[dev.handover.testkit.(?!SimulatedClusters|internal.database).*]</exclude>
               </excludes>
             </configuration>
           </execution>
