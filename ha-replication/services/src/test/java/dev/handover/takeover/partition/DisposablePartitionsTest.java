@@ -52,8 +52,8 @@ class DisposablePartitionsTest {
                     .temporaryDirectory(process.mount(new SimulatedDisk()))
                     .storage(new StorageOptions(64 << 10, 0))
                     .start();
-            Partitions.Builder builder = Partitions.builder(node, "p", count)
-                    .stateMachines(partition -> new TestInstances.Remembered());
+            Partitions.Builder builder =
+                    Partitions.builder(node, "p", count).stateMachines(partition -> new TestInstances.Remembered());
             Partitions partitions = (hasState ? builder : builder.withoutState()).start();
             running.add(new Instance(process, node, partitions, new AtomicInteger()));
         }
