@@ -19,9 +19,11 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.security.authentication.event.AbstractAuthenticationEvent;
 
 /** The operators' login beside the application's own, on Spring MVC and WebFlux, for scripts and in chromium. */
 @Timeout(300)
@@ -140,6 +143,31 @@ class OperatorLoginIT {
                         {method: 'POST', headers: {'Content-Type': 'application/json'}, body}).then(one => one.text())""",
                     PAUSE);
             assertThat(action).asString().contains("refused", "handover.operators.role");
+        }
+    }
+
+    /** On WebFlux, Spring Security publishes no such events for any login. */
+    @Test
+    @Tag(Tier.EXTENDED)
+    void shouldPublishOneEventForEachLoginOnMvc() throws Exception {
+        try (LoginShop shop = LoginShop.start(WebApplicationType.SERVLET, directory, manual -> {})) {
+            List<String> logins = new CopyOnWriteArrayList<>();
+            shop.context().addApplicationListener(event -> {
+                if (event instanceof AbstractAuthenticationEvent login) {
+                    logins.add(login.getAuthentication().getName() + " "
+                            + login.getClass().getSimpleName());
+                }
+            });
+
+            assertChallenge(get(shop.actuator(), ENDPOINT, "ada:wrong"));
+            assertChallenge(get(shop.actuator(), ENDPOINT, "carl:tea"));
+            assertThat(status(shop.actuator(), ENDPOINT, ADA)).isEqualTo(200);
+
+            assertThat(logins)
+                    .containsExactly(
+                            "ada AuthenticationFailureBadCredentialsEvent",
+                            "carl AuthenticationFailureBadCredentialsEvent",
+                            "ada AuthenticationSuccessEvent");
         }
     }
 

@@ -14,9 +14,12 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.http.HttpHeaders;
+import org.springframework.security.authentication.AuthenticationEventPublisher;
+import org.springframework.security.authentication.DefaultAuthenticationEventPublisher;
 import org.springframework.security.authentication.ProviderManager;
 import org.springframework.security.authentication.dao.DaoAuthenticationProvider;
 import org.springframework.security.config.annotation.authentication.configuration.AuthenticationConfiguration;
@@ -65,14 +68,18 @@ final class ServletLogin {
             HttpSecurity http,
             HandoverProperties properties,
             AuthenticationConfiguration application,
+            ObjectProvider<AuthenticationEventPublisher> publisher,
+            ApplicationEventPublisher events,
             ObjectProvider<GrantedAuthorityDefaults> defaults)
             throws Exception {
         LoginRules rules = new LoginRules(properties.operators());
         List<UserDetails> users = rules.users(defaults.getIfUnique(() -> new GrantedAuthorityDefaults("ROLE_"))
                 .getRolePrefix());
         if (!users.isEmpty()) {
-            http.authenticationManager(
-                    new ProviderManager(new DaoAuthenticationProvider(new InMemoryUserDetailsManager(users))));
+            var operators = new ProviderManager(new DaoAuthenticationProvider(new InMemoryUserDetailsManager(users)));
+            operators.setAuthenticationEventPublisher(
+                    publisher.getIfUnique(() -> new DefaultAuthenticationEventPublisher(events)));
+            http.authenticationManager(operators);
         } else if (application.getAuthenticationManager() == null) {
             throw LoginRules.noUsers();
         }
