@@ -319,6 +319,11 @@ final class CommandCatalog {
                                             "COMMAND",
                                             "calls it with the idle colour or that of --to, and tries what it starts;"
                                                     + " implies --wait"),
+                                    of(
+                                            "--instances",
+                                            "N",
+                                            "the number of ready instances that --deploy demands; default: it waits up"
+                                                    + " to 10 min for as many as the live colour has"),
                                     of("--to", "COLOUR", "begins a switch to this colour"),
                                     flag(
                                             "--new",

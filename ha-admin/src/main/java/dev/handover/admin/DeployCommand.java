@@ -14,15 +14,21 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Calls the team's deployment with the idle colour, and has the processes that it starts tried. */
 final class DeployCommand {
     private static final Duration START = Duration.ofMinutes(10);
+    /** Advice is held back for this long, because most obstacles end by themselves while instances start. */
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
     private static final Duration LONGEST_RUN = Duration.ofHours(1);
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final Duration REMINDER = Duration.ofSeconds(30);
@@ -42,6 +48,9 @@ final class DeployCommand {
     private final String service;
     private final String script;
     private final @Nullable String chosen;
+    /** The value of {@code --instances}; 0 without it. */
+    private final long instances;
+
     private long deadlineNanos;
     private long shownNanos;
     private String shown = "";
@@ -57,7 +66,11 @@ final class DeployCommand {
                 arguments, "--deploy", "--new", "--dry-run", "--approve", "--abort", "--back", "--keep", "--idle");
         script = arguments.required("--deploy").strip();
         chosen = arguments.get("--to");
-        if (script.isEmpty()) {
+        instances = arguments.number("--instances", 0);
+        if (arguments.has("--instances") && instances < 1) {
+            throw new IllegalArgumentException(
+                    "--instances is " + instances + "; give the number that the deployment starts, at least 1");
+        } else if (script.isEmpty()) {
             throw new IllegalArgumentException("--deploy is empty; give the command that deploys a colour");
         } else if (chosen != null && !chosen.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,63}")) {
             throw new IllegalArgumentException("--to '" + chosen + "' is no colour; give for example green");
@@ -73,10 +86,7 @@ final class DeployCommand {
             before = StoredSwitch.read(connection.store(), service);
             colour = nextColour(before); // an operator may have gone back meanwhile
         }
-        String request = colour
-                + reports().stream()
-                        .map(report -> " " + report.getProperty("process", ""))
-                        .collect(Collectors.joining());
+        List<String> earlier = reports(node -> true).stream().map(report -> report.getProperty("process", "")).toList();
         output.say("waiting: for '" + script + " " + colour + "'");
         int code = arguments.host().run(script, colour);
         if (code != 0) {
@@ -85,11 +95,15 @@ final class DeployCommand {
         }
         deadlineNanos = environment.nanoTime() + START.toNanos();
         while (before == null && !recordNames().contains(RECORD + service)) {
-            waitFor("no instance of service " + service + " has started on this store");
+            String why = "no instance of service " + service + " has started on this store";
+            if (environment.nanoTime() - deadlineNanos >= 0) {
+                throw timedOut(why);
+            }
+            show(why);
         }
         ConfigurationStore store = connection.store();
         long known = before == null ? 0 : before.lastNumber();
-        StoredSwitch record = begin(store, request, colour, known);
+        StoredSwitch record = begin(store, earlier, colour, known);
         new Operator(arguments).record(store, "switch", output);
         CommandResult result = new CommandResult().with("service", service);
         Step trial = trial(record, colour, known);
@@ -128,11 +142,12 @@ final class DeployCommand {
         return colour;
     }
 
-    /** Returns what the processes have reported, including some that have ended. */
-    private List<Properties> reports() throws IOException {
+    /** Returns the reports of those nodes. A report can outlive its process. */
+    private List<Properties> reports(Predicate<String> nodes) throws IOException {
         List<Properties> reports = new ArrayList<>();
-        for (String name : recordNames()) {
-            if (name.startsWith(RECORD + service + ":")) {
+        String prefix = RECORD + service + ":";
+        for (String name : new TreeSet<>(recordNames())) {
+            if (name.startsWith(prefix) && nodes.test(name.substring(prefix.length()))) {
                 Optional<VersionedRecord> report =
                         Store.answer(connection.store().records().read(name), connection.store());
                 Properties fields = new Properties();
@@ -144,15 +159,21 @@ final class DeployCommand {
         return reports;
     }
 
+    /** Returns the reports of the running instances by colour. */
+    private Map<String, List<Properties>> running() throws IOException {
+        List<String> announced = Nodes.announced(connection.store()).stream()
+                .map(member -> member.node().value())
+                .toList();
+        return reports(announced::contains).stream()
+                .collect(Collectors.groupingBy(report -> report.getProperty("colour", "")));
+    }
+
     /** Returns false if the colour finishes no run from the time when it was live. Otherwise it waits for a moment. */
     private boolean awaitsRuns(String colour) throws IOException, RefusedException {
-        for (Properties report : reports()) {
+        for (Properties report : running().getOrDefault(colour, List.of())) {
             String jobs = report.getProperty("finishing.jobs", "");
             String node = report.getProperty("node");
-            if (colour.equals(report.getProperty("colour"))
-                    && !jobs.isEmpty()
-                    && Nodes.announced(connection.store()).stream()
-                            .anyMatch(member -> member.node().value().equals(node))) {
+            if (!jobs.isEmpty()) {
                 String why = colour + " still finishes a run of " + jobs + " on " + node;
                 if (environment.nanoTime() - deadlineNanos >= 0) {
                     throw new RefusedException(why + " after " + LONGEST_RUN.toMinutes() + " min, so nothing was"
@@ -165,23 +186,51 @@ final class DeployCommand {
         return false;
     }
 
-    /** Repeats the request until the trial has begun, also by itself, or none is needed. */
-    private StoredSwitch begin(ConfigurationStore store, String request, String colour, long known)
+    /** Waits for the whole colour, and then asks until the trial has begun, also by itself, or none is needed. */
+    private StoredSwitch begin(ConfigurationStore store, List<String> earlier, String colour, long known)
             throws IOException, RefusedException {
         StoredSwitch record = StoredSwitch.read(store, service);
+        String lastProgress = "";
+        String advice = "";
+        long progressNanos = 0;
+        boolean acceptsFewer = false;
         while (trial(record, colour, known) == null) {
-            SwitchRequest answer = new SwitchRequests(store, service).ask(State.DEPLOYED, request);
-            record = StoredSwitch.read(store, service);
-            if ((answer.state() == State.DONE && record.live().equals(colour))
-                    || trial(record, colour, known) != null) {
-                break;
-            } else if (answer.state() == State.REFUSED && !answer.text().contains(SwitchRequest.DEPLOYING)) {
-                throw new IOException(colour + " was deployed, but not tried: " + answer.text());
+            Map<String, List<Properties>> running = running();
+            DeployedColour deployed = DeployedColour.of(running.getOrDefault(colour, List.of()), earlier);
+            int live = running.getOrDefault(record.live(), List.of()).size();
+            long wanted = instances > 0 ? instances : Math.max(1, live);
+            String progress = colour + " has " + deployed.ready() + " of " + wanted + " instances ready (--instances "
+                    + (instances > 0 ? instances : "sets the number") + ")" + deployed.obstacles();
+            long now = environment.nanoTime();
+            progressNanos = progress.equals(lastProgress) ? progressNanos : now;
+            lastProgress = progress;
+            boolean isLate = now - deadlineNanos >= 0;
+            if (isLate && instances == 0 && !acceptsFewer && deployed.ready() > 0 && deployed.ready() < wanted) {
+                // A pipeline may deploy fewer on purpose, or an autoscaler has enlarged the live colour.
+                output.say("warning: after " + START.toMinutes() + " min, " + progress
+                        + "; the trial is requested with fewer instances than " + record.live() + " has");
+                acceptsFewer = true;
+                deadlineNanos = now + PATIENCE.toNanos();
+            } else if (isLate) {
+                throw timedOut(progress + advice);
             }
-            waitFor(
-                    answer.waits()
-                            ? "no instance answers; those of earlier releases do not know --deploy"
-                            : answer.text());
+            long least = acceptsFewer ? 1 : wanted;
+            advice = deployed.hasEarlierProcess() ? "; the script must replace every process, even an unchanged one" : "";
+            if (deployed.ready() >= least) {
+                String request = colour + " " + SwitchRequest.INSTANCES + least + " " + String.join(" ", earlier);
+                SwitchRequest answer = new SwitchRequests(store, service).ask(State.DEPLOYED, request);
+                record = StoredSwitch.read(store, service);
+                if ((answer.state() == State.DONE && record.live().equals(colour))
+                        || trial(record, colour, known) != null) {
+                    break;
+                } else if (answer.state() == State.REFUSED && !answer.text().contains(SwitchRequest.DEPLOYING)) {
+                    throw new IOException(colour + " was deployed, but not tried: " + answer.text());
+                }
+                advice += answer.waits()
+                        ? "; no instance answers; those of earlier releases do not know --deploy"
+                        : "; " + answer.text();
+            }
+            show(now - progressNanos < PATIENCE.toNanos() ? progress : progress + advice);
             record = StoredSwitch.read(store, service);
         }
         return record;
@@ -196,12 +245,9 @@ final class DeployCommand {
                 .orElse(null);
     }
 
-    private void waitFor(String why) throws IOException {
-        if (environment.nanoTime() - deadlineNanos >= 0) {
-            throw new IOException("no switch has begun within " + START.toMinutes() + " min: " + why
-                    + "; see the logs of the new instances");
-        }
-        show(why);
+    private static IOException timedOut(String why) {
+        return new IOException("no switch has begun within " + START.toMinutes() + " min: " + why
+                + "; see the logs of the new instances");
     }
 
     /** Reports what the command waits for, and pauses. */

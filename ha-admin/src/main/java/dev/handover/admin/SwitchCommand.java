@@ -38,6 +38,8 @@ final class SwitchCommand {
         String variant = atMostOne(arguments, "--dry-run", "--new");
         if (!variant.isEmpty() && !action.equals("--to")) {
             throw new IllegalArgumentException(variant + " needs --to COLOUR");
+        } else if (arguments.has("--instances")) {
+            throw new IllegalArgumentException("--instances needs --deploy COMMAND");
         }
         kind = switch (variant.isEmpty() ? action : variant) {
             case "--to" -> State.SWITCH;

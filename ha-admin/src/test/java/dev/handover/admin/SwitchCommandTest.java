@@ -120,6 +120,8 @@ class SwitchCommandTest {
             assertThat(ask("order", "--deploy", "true").code()).isEqualTo(Admin.REFUSED);
             assertThat(ask("orders", "--deploy", "true", "--to", "blue").code()).isEqualTo(Admin.REFUSED);
             assertThat(ask("orders", "--deploy", "true", "--back").code()).isEqualTo(2);
+            assertThat(ask("orders", "--deploy", "true", "--instances", "0").err()).contains("at least 1");
+            assertThat(ask("orders", "--to", "green", "--instances", "2").err()).contains("needs --deploy");
             assertThat(ask("orders", "--deploy", "false").err()).contains("'false green' ended with 1");
 
             TestThread<Ran> slow = deployment();
@@ -131,6 +133,7 @@ class SwitchCommandTest {
                 assertThat(slow.get().err()).contains("b: it is not ready", "COMMITTED, green is live");
 
                 TestThread<Ran> settings = deployment();
+                TestEnvironment.current().sleep(Duration.ofMinutes(1).toNanos());
                 assertThat(green.isLive())
                         .as("the previous version still runs on blue")
                         .isTrue();
@@ -139,12 +142,61 @@ class SwitchCommandTest {
                 cluster.start("a");
                 try (BlueGreen again = deployed(cluster.node("a"), "blue", () -> true)) {
                     Ran ran = settings.get();
-                    assertThat(ran.err()).contains("a: it ran before", "BAKE, blue is live");
+                    assertThat(ran.err()).contains("a: it ran before; the script must replace every process", "BAKE, blue is live");
                     assertThat(ran.code()).isZero();
                     assertThat(again.status().wanted()).isEqualTo("blue");
                 }
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldWaitForTheWholeColourWithoutAdvice(boolean givesNumber) throws Exception {
+        try (AdminCluster cluster = withTwoBlueInstances()) {
+            TestThread<Ran> release = givesNumber ? deployment("--instances", "4") : deployment();
+            List<String> nodes = givesNumber ? List.of("c", "d", "e", "f") : List.of("c", "d");
+            for (String node : nodes) {
+                TestEnvironment.current().sleep(Duration.ofSeconds(15).toNanos());
+                assertThat(ask("orders").out()).doesNotContain("switch to green");
+                if (!node.equals("c")) {
+                    cluster.start(node);
+                }
+                deployed(cluster.node(node), "green", () -> true);
+            }
+
+            Ran ran = release.get();
+            assertThat(ran.code()).as(ran.toString()).isZero();
+            assertThat(ran.err())
+                    .contains("green has 1 of " + nodes.size() + " instances ready (--instances", nodes + " in version")
+                    .doesNotContain("start one", "start more", "earlier releases", "warning");
+        }
+    }
+
+    @ParameterizedTest
+    @Tag(Tier.EXTENDED)
+    @ValueSource(booleans = {false, true})
+    void shouldTryTooFewInstancesAtTheTimeLimitOnlyWithoutANumber(boolean givesNumber) throws Exception {
+        try (AdminCluster cluster = withTwoBlueInstances()) {
+            TestThread<Ran> release = givesNumber ? deployment("--instances", "2") : deployment();
+            BlueGreen green = deployed(cluster.node("c"), "green", () -> true);
+            TestEnvironment.current().sleep(Duration.ofSeconds(580).toNanos());
+            assertThat(green.status().step()).isNull();
+
+            Ran ran = release.get();
+            assertThat(ran.code()).as(ran.toString()).isEqualTo(givesNumber ? 1 : 0);
+            assertThat(ran.err())
+                    .contains((givesNumber ? "within 10 min: " : "warning: after 10 min, ") + "green has 1 of 2");
+            assertThat(green.isLive()).isEqualTo(!givesNumber);
+        }
+    }
+
+    private AdminCluster withTwoBlueInstances() throws Exception {
+        AdminCluster cluster = new AdminCluster(SimulatedTests.directory()).withStore(List.of("--voters", voters));
+        cluster.start("a", "b", "c");
+        deployed(cluster.node("a"), "blue", () -> true);
+        Await.until("blue is live", deployed(cluster.node("b"), "blue", () -> true)::isLive);
+        return cluster;
     }
 
     @ParameterizedTest

@@ -426,8 +426,8 @@ public final class BlueGreen implements AutoCloseable {
         return begun((record, evidence) -> open(plan, record, evidence));
     }
 
-    CompletableFuture<SwitchStatus> beginDeployed(SwitchPlan plan, List<String> earlierProcesses) {
-        return begun((record, evidence) -> Deployments.trial(service(), record, plan, earlierProcesses, evidence));
+    CompletableFuture<SwitchStatus> beginDeployed(SwitchPlan plan, long instances, List<String> earlierProcesses) {
+        return begun((record, evidence) -> Deployments.trial(service(), record, plan, instances, earlierProcesses, evidence));
     }
 
     private CompletableFuture<SwitchStatus> begun(BiFunction<SwitchRecord, Evidence, SwitchRecord> begin) {

@@ -12,11 +12,13 @@ final class Deployments {
     /**
      * Returns the record with the trial. It is unchanged if the colour is live as wanted, as in a first deployment.
      *
+     * @param instances how many must be in sync. The tool has counted them, but the store still lists one that was
+     *     just killed
      * @param earlier ids of the processes that ran before the deployment
      * @throws SwitchRefusedException if the trial cannot begin, or not yet
      */
     static SwitchRecord trial(
-            String service, SwitchRecord record, SwitchPlan plan, List<String> earlier, Evidence evidence) {
+            String service, SwitchRecord record, SwitchPlan plan, long instances, List<String> earlier, Evidence evidence) {
         boolean isLive = record.live().equals(plan.to());
         List<String> waits = new ArrayList<>();
         for (InstanceReport report : evidence.reports().values()) {
@@ -27,7 +29,10 @@ final class Deployments {
                 waits.add(report.node() + ": " + why);
             }
         }
-        if (waits.isEmpty()) {
+        int inSync = evidence.inSyncEverywhere(plan.to()).size();
+        if (inSync < instances) {
+            waits.add(inSync + " of " + instances + " instances are in sync");
+        } else if (waits.isEmpty()) {
             waits.addAll(Checks.ready(plan.to(), Long.MAX_VALUE, evidence));
         }
         if (!waits.isEmpty()) {

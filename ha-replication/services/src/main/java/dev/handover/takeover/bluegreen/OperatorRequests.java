@@ -79,7 +79,10 @@ final class OperatorRequests {
             case RELEASE -> release(Colours.check(request.text()));
             case DEPLOYED -> {
                 List<String> words = List.of(request.text().split(" ", -1));
-                yield service.beginDeployed(service.plan(words.get(0)), words.subList(1, words.size()));
+                long instances = words.size() > 1 && words.get(1).startsWith(SwitchRequest.INSTANCES)
+                        ? Long.parseLong(words.get(1).substring(SwitchRequest.INSTANCES.length()))
+                        : 1;
+                yield service.beginDeployed(service.plan(words.get(0)), instances, words.subList(1, words.size()));
             }
             case BACK -> service.beginRollBack();
             case KEEP -> service.keepStandIn();

@@ -19,6 +19,8 @@ public record SwitchRequest(UUID id, State state, String text) {
     public static final String NOT_DEPLOYED = "wait until it is in sync";
     /** Precedes the reason of a refusal that ends when a deployment is complete. */
     public static final String DEPLOYING = "the deployment is not complete: ";
+    /** Precedes the number of instances that a deployment must have. Earlier releases take the word for an id. */
+    public static final String INSTANCES = "instances=";
 
     /** Those before {@code TAKEN} are requests that wait for an instance. Earlier releases ignore unknown ones. */
     public enum State {
@@ -31,7 +33,7 @@ public record SwitchRequest(UUID id, State state, String text) {
         RELEASE,
         BACK,
         KEEP,
-        /** A trial of new processes. The text has the colour and the ids of the earlier processes, with spaces. */
+        /** A trial of new processes. Its words are the colour, {@link #INSTANCES}, and the ids of earlier processes. */
         DEPLOYED,
         TAKEN,
         DONE,
