@@ -20,6 +20,7 @@ import dev.handover.takeover.bluegreen.TrafficMonitor;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -188,6 +189,35 @@ class SwitchCommandTest {
             assertThat(ran.err())
                     .contains((givesNumber ? "within 10 min: " : "warning: after 10 min, ") + "green has 1 of 2");
             assertThat(green.isLive()).isEqualTo(!givesNumber);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNameTheBreakerThatHasRejectedARelease(boolean hasName) throws Exception {
+        try (AdminCluster cluster = withTwoBlueInstances()) {
+            TestThread<Ran> release = deployment("--instances", "1");
+            AtomicBoolean isOpen = new AtomicBoolean();
+            BlueGreen green = BlueGreen.builder(cluster.node("c"), "orders")
+                    .colour("green")
+                    .version("2")
+                    .plans(to -> SwitchPlan.to(to).withBakeTime(Duration.ofSeconds(1)))
+                    .hooks(new BlueGreenHooks() {
+                        @Override
+                        public int openBreakers() {
+                            return isOpen.get() ? 1 : 0;
+                        }
+
+                        @Override
+                        public Set<String> openBreakerNames() {
+                            return isOpen.get() && hasName ? Set.of("stock: a=b, c") : Set.of();
+                        }
+                    })
+                    .start();
+            green.onStatus(status -> isOpen.set("green".equals(status.live())));
+
+            assertThat(release.get().out())
+                    .contains("ROLLED_BACK, circuit breaker " + (hasName ? "stock: a=b, c" : "#1") + " keeps opening");
         }
     }
 

@@ -3,6 +3,7 @@ package dev.handover.takeover.bluegreen;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What an application does during a switch, on each of its instances. Unless they say otherwise, methods are
@@ -46,11 +47,19 @@ public interface BlueGreenHooks {
     }
 
     /**
-     * Returns how many of this instance's circuit breakers are open. An open breaker delays the gate, and counts
-     * against the new version during the bake time. Called on any thread; must not block.
+     * Returns how many of this instance's circuit breakers are open. By default, it counts {@link
+     * #openBreakerNames}. Called on any thread; must not block.
      */
     default int openBreakers() {
-        return 0;
+        return openBreakerNames().size();
+    }
+
+    /**
+     * Returns the names of this instance's open circuit breakers. An open breaker delays the gate. One that keeps
+     * opening during the bake time rolls the new version back. Called often, on any thread; must not block.
+     */
+    default Set<String> openBreakerNames() {
+        return Set.of();
     }
 
     /**

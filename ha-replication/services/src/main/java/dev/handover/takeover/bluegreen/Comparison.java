@@ -1,13 +1,17 @@
 package dev.handover.takeover.bluegreen;
 
+import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.logging.internal.Passwords;
 import dev.handover.replication.internal.values.ReleaseView;
+import dev.handover.takeover.bluegreen.Difference.Strength;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Finding;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +41,7 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
             whole = new Finding(Verdict.UNDECIDED, Passwords.masked("the analysis threw " + e));
         }
         Finding parts =
-                new SignalAnalysis(old, fresh, analysis).judge(current.plan(), baked, reported(), this::isDelayed);
+                new SignalAnalysis(old, fresh, analysis).judge(current.plan(), baked, reported(), this::isDelayed, breakers());
         if (parts.verdict() == Verdict.FAIL) {
             return new Finding(
                     Verdict.FAIL, (whole.verdict() == Verdict.FAIL ? whole.reason() + "; " : "") + parts.reason());
@@ -47,6 +51,28 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
         return new Finding(
                 whole.verdict() == Verdict.PASS ? parts.verdict() : Verdict.UNDECIDED,
                 whole.reason() + "; " + parts.reason());
+    }
+
+    /** Returns the worst episode of a breaker that was not open in the old version, too. */
+    private Difference breakers() {
+        Map<String, Long> old = episodes(current.from());
+        Map<String, Long> fresh = episodes(current.to());
+        int before = sum(current.from(), InstanceReport::before).openBreakers();
+        int since = sum(current.to(), InstanceReport::since).openBreakers();
+        if ((before > 0 && old.isEmpty()) || (since > 0 && fresh.isEmpty())) { // an earlier release only counts
+            return Difference.of(since > before ? Strength.LASTING : Strength.NONE, "more open breakers", before, since);
+        }
+        Duration timeout = current.plan().timeout(SwitchStep.BAKE);
+        return fresh.entrySet().stream()
+                .filter(episode -> !old.containsKey(episode.getKey()))
+                .map(episode -> BreakerEpisodes.judge(episode.getKey(), episode.getValue(), timeout))
+                .reduce(Difference.NONE, Difference::or);
+    }
+
+    private Map<String, Long> episodes(String colour) {
+        Map<String, Long> longest = new TreeMap<>();
+        reports(colour).forEach(one -> one.breakers().forEach((name, millis) -> longest.merge(name, millis, Math::max)));
+        return longest;
     }
 
     /** Returns whether the new version has had to wait with this signal for a run of the old one. */

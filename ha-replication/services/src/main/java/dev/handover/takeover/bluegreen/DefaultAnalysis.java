@@ -17,8 +17,8 @@ record DefaultAnalysis(@Nullable Long minRequests, Duration slack) implements Sw
     @Override
     public Finding judge(TrafficSample before, TrafficSample since, Duration baked) {
         ThresholdAnalysis limits = thresholds().withMinRequests(minRequests == null ? 0 : minRequests);
-        return since.openBreakers() > before.openBreakers() || since.requests() < Math.max(1, limits.minRequests())
-                ? limits.judge(before, since, baked)
+        return since.requests() < Math.max(1, limits.minRequests())
+                ? limits.judgeRequests(before, since)
                 : new Finding(Verdict.PASS, "not found worse; before: " + before + "; since: " + since);
     }
 

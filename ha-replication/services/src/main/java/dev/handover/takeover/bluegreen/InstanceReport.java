@@ -1,10 +1,15 @@
 package dev.handover.takeover.bluegreen;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.logging.internal.Passwords;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -88,6 +93,7 @@ record InstanceReport(
      * @param refuses whether the application takes no requests
      * @param overdue operations that hang in the new version, or that were slow in the old one before the switch
      * @param standby null if an earlier release has written the report
+     * @param breakers the lengths of the {@link BreakerEpisodes}: in the new version now, in the old one at the switch
      */
     record Vitals(
             String unfit,
@@ -97,7 +103,8 @@ record InstanceReport(
             List<String> overdue,
             @Nullable Standby standby,
             Signals signals,
-            FinishingRuns finishing) {}
+            FinishingRuns finishing,
+            Map<String, Long> breakers) {}
 
     /**
      * Whether an operator can go back to the instance.
@@ -200,6 +207,10 @@ record InstanceReport(
         return vitals == null ? List.of() : vitals.overdue();
     }
 
+    Map<String, Long> breakers() {
+        return vitals == null ? Map.of() : vitals.breakers();
+    }
+
     boolean takesPartIn(Switching current) {
         return current.id().equals(switchId);
     }
@@ -229,6 +240,7 @@ record InstanceReport(
                         .put("wasLive", standby.wasLive());
             }
         }
+        breakers().forEach((name, millis) -> fields.put("breaker." + URLEncoder.encode(name, UTF_8), millis));
         applied.forEach((group, index) -> fields.put("applied." + group, index));
         return fields.encode();
     }
@@ -243,6 +255,10 @@ record InstanceReport(
         SortedMap<GroupId, Long> applied = new TreeMap<>();
         for (String group : fields.keys("applied.")) {
             applied.put(GroupId.of(group), fields.number("applied." + group));
+        }
+        Map<String, Long> breakers = new TreeMap<>();
+        for (String name : fields.keys("breaker.")) {
+            breakers.put(URLDecoder.decode(name, UTF_8), fields.number("breaker." + name));
         }
         return new InstanceReport(
                 NodeId.of(fields.text("node")),
@@ -266,7 +282,7 @@ record InstanceReport(
                                 fields.parts("overdue"),
                                 Standby.decode(fields),
                                 Signals.decode(fields),
-                                FinishingRuns.decode(fields))
+                                FinishingRuns.decode(fields), breakers)
                         : null);
     }
 }

@@ -12,8 +12,10 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -42,6 +44,9 @@ final class Participant {
     private final List<String> ignoredSignals;
     private final BalancerCheck balancer;
     private final FinishingRuns.Tracker runs = new FinishingRuns.Tracker();
+    private final BreakerEpisodes episodes = new BreakerEpisodes();
+    private Map<String, Long> breakers = Map.of();
+    private volatile boolean hasWarnedOfBreakers;
     private FinishingRuns finishing = FinishingRuns.NONE;
     private Signals signals = Signals.NONE;
     private String notReady = InstanceReport.Standby.NOT_ASKED;
@@ -100,7 +105,8 @@ final class Participant {
                 overdue,
                 new InstanceReport.Standby(whyNotReady(), drained, wasLive),
                 signals,
-                finishing)));
+                finishing,
+                breakers)));
     }
 
     /** The readiness of a drained instance counts only after its next warm-up. */
@@ -150,6 +156,7 @@ final class Participant {
         }
         live = isLive;
         if (isLive) {
+            episodes.observe(openBreakers(), instance.now());
             wasLive = true;
             notReady = "";
         }
@@ -227,6 +234,7 @@ final class Participant {
             signals = Signals.NONE;
             instance.traffic().markJobs();
             overdue = List.of();
+            breakers = Map.of();
             report = new InstanceReport(
                     report.node(),
                     report.process(),
@@ -259,9 +267,13 @@ final class Participant {
             signals = current.trial() && instance.colour().equals(current.from())
                     ? instance.traffic().baseline()
                     : Signals.NONE;
-            int open = openBreakers();
+            Set<String> open = openBreakers();
+            breakers = instance.colour().equals(current.from()) ? episodes.baseline(open, stepSinceNanos) : Map.of();
             report = traffic(
-                    instance.traffic().between(stepSinceNanos - BASELINE.toNanos(), stepSinceNanos, open), null);
+                    instance.traffic().between(stepSinceNanos - BASELINE.toNanos(), stepSinceNanos, open.size()), null);
+        }
+        if (step == SwitchStep.BAKE && instance.colour().equals(current.to())) {
+            episodes.beginBake(current.plan().bakeTime());
         }
     }
 
@@ -329,7 +341,7 @@ final class Participant {
                 "check of readiness",
                 GATE_CHECK,
                 () -> {
-                    int open = countsBreakers ? openBreakers() : 0;
+                    int open = countsBreakers ? openBreakers().size() : 0;
                     return instance.hooks()
                             .notReady()
                             .map(Task::failed)
@@ -373,14 +385,15 @@ final class Participant {
         boolean completes = bakedNanos < bakeNanos && now - stepSinceNanos >= bakeNanos;
         if (report.since() == null || completes || now - refreshedNanos >= every) {
             bakedNanos = now - stepSinceNanos;
+            Set<String> open = openBreakers();
             if (instance.colour().equals(current.to())) {
+                breakers = episodes.observe(open, now);
                 TrafficSample ended = instance.traffic().between(now - Variation.LONG.toNanos(), now, 0);
                 overdue = overdueOperations(SEVERAL, ended.timed() + ended.errors() == 0);
             }
             refreshedNanos = now;
-            int open = openBreakers();
             signals = instance.traffic().signalsSinceMark(signals, ignoredSignals);
-            report = traffic(report.before(), instance.traffic().sinceMark(open));
+            report = traffic(report.before(), instance.traffic().sinceMark(open.size()));
         }
     }
 
@@ -415,12 +428,20 @@ final class Participant {
         }
     }
 
-    private int openBreakers() {
+    /** Breakers that the application only counts get numbers as their names. */
+    private Set<String> openBreakers() {
         try {
-            return instance.hooks().openBreakers();
+            Set<String> open = new TreeSet<>(instance.hooks().openBreakerNames());
+            for (int unnamed = instance.hooks().openBreakers() - open.size(); unnamed > 0; unnamed--) {
+                open.add("#" + unnamed);
+            }
+            return open;
         } catch (RuntimeException e) {
-            LOG.warn("{} the application's hook openBreakers failed; no open breaker is counted", instance.label(), e);
-            return 0;
+            if (!hasWarnedOfBreakers) {
+                LOG.warn("{} the application's hook for open breakers failed; none is counted", instance.label(), e);
+            }
+            hasWarnedOfBreakers = true;
+            return Set.of();
         }
     }
 

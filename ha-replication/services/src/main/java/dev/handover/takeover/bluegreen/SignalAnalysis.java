@@ -54,8 +54,9 @@ final class SignalAnalysis {
     /**
      * @param reported the time that the outcomes of the new version cover
      * @param isDelayed whether the old version has kept the new one from the work of a signal
+     * @param breakers what the circuit breakers show
      */
-    Finding judge(SwitchPlan plan, Duration baked, Duration reported, Predicate<String> isDelayed) {
+    Finding judge(SwitchPlan plan, Duration baked, Duration reported, Predicate<String> isDelayed, Difference breakers) {
         boolean timedOut = baked.compareTo(plan.timeout(SwitchStep.BAKE)) >= 0;
         MissingWork missing = new MissingWork(old, fresh, reported, plan);
         Difference worst = missing.refusalsOfService(requests);
@@ -65,12 +66,13 @@ final class SignalAnalysis {
                     .or(Signals.isRequest(signal) ? missing.refusalsOf(signal) : Difference.NONE);
         }
         if (analysis instanceof DefaultAnalysis settings) {
-            worst = worst.or(routes.judgeTogether(reported))
+            worst = worst.or(breakers).or(routes.judgeTogether(reported))
                     .or(listeners.judgeTogether(reported))
                     .or(silence(missing, settings.minRequests(), isDelayed));
         }
         if (worst.isAtLeast(timedOut ? Strength.LASTING : Strength.CERTAIN)) {
-            return new Finding(Verdict.FAIL, worst.toString());
+            boolean mayExplain = breakers.isAtLeast(Strength.POSSIBLE) && !worst.equals(breakers);
+            return new Finding(Verdict.FAIL, worst + (mayExplain ? "; " + breakers.what() : ""));
         }
         boolean isOpen = worst.isAtLeast(Strength.POSSIBLE);
         return new Finding(

@@ -58,12 +58,16 @@ public record ThresholdAnalysis(
 
     @Override
     public Finding judge(TrafficSample before, TrafficSample since, Duration baked) {
-        String figures = "; before: " + before + "; since: " + since;
         if (since.openBreakers() > before.openBreakers()) {
             return new Finding(
                     Verdict.FAIL,
-                    since.openBreakers() + " breakers are open, " + before.openBreakers() + " were before" + figures);
+                    since.openBreakers() + " breakers are open, " + before.openBreakers() + " were before; before: " + before + "; since: " + since);
         }
+        return judgeRequests(before, since);
+    }
+
+    Finding judgeRequests(TrafficSample before, TrafficSample since) {
+        String figures = "; before: " + before + "; since: " + since;
         if (since.requests() < minRequests) {
             return new Finding(
                     Verdict.UNDECIDED,

@@ -277,7 +277,7 @@ class ComparisonTest {
                             List.of(),
                             new InstanceReport.Standby("", false, true),
                             monitor.signalsSinceMark(baseline, ignored),
-                            FinishingRuns.NONE));
+                            FinishingRuns.NONE, Map.of()));
         }
     }
 }

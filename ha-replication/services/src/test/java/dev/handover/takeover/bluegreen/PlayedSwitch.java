@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 
 /** One switch between two monitors, with the default plan and a clock that moves a second at a time. */
 final class PlayedSwitch {
@@ -37,25 +38,34 @@ final class PlayedSwitch {
     SwitchAnalysis analysis = DefaultAnalysis.DEFAULTS;
     /** What the old version reports. */
     FinishingRuns finishing = FinishingRuns.NONE;
+    /** The breakers that are open in each second. */
+    IntFunction<Set<String>> openBreakers = at -> Set.of();
+    /** The colour that reports only the number of its open breakers, as earlier releases do. */
+    String onlyCounts = "";
     /** Time since the switch. The new version gets the work from 1 on. */
     int second;
 
     /** Plays the history and the bake time, and returns the finding with which the switch ends. */
     Finding play(int historySeconds, Consumer<TrafficMonitor> workOfASecond) {
+        BreakerEpisodes episodes = new BreakerEpisodes();
         for (second = 1 - historySeconds; second <= 0; second++) {
             now.addAndGet(SECOND);
             workOfASecond.accept(old);
             old.tick();
+            episodes.observe(openBreakers.apply(second), now.get());
         }
-        TrafficSample before = old.between(now.get() - 60 * SECOND, now.get(), 0);
+        TrafficSample before = old.between(now.get() - 60 * SECOND, now.get(), openBreakers.apply(0).size());
+        Map<String, Long> oldBreakers = episodes.baseline(openBreakers.apply(0), now.get());
+        episodes.beginBake(BAKE.plan().bakeTime());
         Signals baseline = old.baseline();
         List.of(old, fresh).forEach(monitor -> monitor.mark(5 * SECOND, 30 * SECOND));
         for (; ; second++) {
             now.addAndGet(SECOND);
             workOfASecond.accept(fresh);
             SortedMap<NodeId, InstanceReport> reports = new TreeMap<>();
-            reports.put(NodeId.of("blue"), report("blue", old, before, baseline));
-            reports.put(NodeId.of("green"), report("green", fresh, TrafficSample.none(), Signals.NONE));
+            reports.put(NodeId.of("blue"), report("blue", old, before, baseline, oldBreakers));
+            Map<String, Long> breakers = episodes.observe(openBreakers.apply(second), now.get());
+            reports.put(NodeId.of("green"), report("green", fresh, TrafficSample.none(), Signals.NONE, breakers));
             Evidence evidence =
                     new Evidence(NodeId.of("blue"), Instant.EPOCH, second * SECOND, List.of(), reports, true, BAKE::id);
             Finding finding = new Comparison(analysis, BAKE, evidence).judge();
@@ -65,7 +75,7 @@ final class PlayedSwitch {
         }
     }
 
-    private InstanceReport report(String colour, TrafficMonitor monitor, TrafficSample before, Signals baseline) {
+    private InstanceReport report(String colour, TrafficMonitor monitor, TrafficSample before, Signals baseline, Map<String, Long> breakers) {
         return new InstanceReport(
                 NodeId.of(colour),
                 BAKE.id(),
@@ -78,7 +88,7 @@ final class PlayedSwitch {
                 Task.NONE,
                 Task.NONE,
                 before,
-                monitor.sinceMark(0),
+                monitor.sinceMark(openBreakers.apply(second).size()),
                 new InstanceReport.Vitals(
                         "",
                         true,
@@ -87,6 +97,6 @@ final class PlayedSwitch {
                         List.of(),
                         null,
                         monitor.signalsSinceMark(baseline, List.of()),
-                        monitor == old ? finishing : FinishingRuns.NONE));
+                        monitor == old ? finishing : FinishingRuns.NONE, colour.equals(onlyCounts) ? Map.of() : breakers));
     }
 }

@@ -185,7 +185,7 @@ class SwitchCoreTest {
         reports.put(
                 G2,
                 whole.with(new InstanceReport.Vitals(
-                        "", true, 59_999, false, List.of(), null, Signals.NONE, FinishingRuns.NONE)));
+                        "", true, 59_999, false, List.of(), null, Signals.NONE, FinishingRuns.NONE, Map.of())));
         assertThat(waits()).isEqualTo("[g2] have no recent report of the whole bake time");
 
         reports.put(G2, whole);
@@ -535,7 +535,7 @@ class SwitchCoreTest {
                         null,
                         TrafficSample.none(),
                         new InstanceReport.Vitals(
-                                "", true, 60_000, false, List.of(), null, Signals.NONE, FinishingRuns.NONE)));
+                                "", true, 60_000, false, List.of(), null, Signals.NONE, FinishingRuns.NONE, Map.of())));
     }
 
     /** Who has stopped automatic actions. */

@@ -7,10 +7,12 @@ import dev.handover.spring.internal.guards.OpenBreakers;
 import dev.handover.takeover.bluegreen.BlueGreenHooks;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -99,8 +101,15 @@ final class ApplicationHooks implements BlueGreenHooks {
 
     @Override
     public int openBreakers() {
-        return (breakers == null ? 0 : breakers.getAsInt())
+        return (breakers == null ? 0 : breakers.names().size())
                 + own.stream().mapToInt(BlueGreenHooks::openBreakers).sum();
+    }
+
+    @Override
+    public Set<String> openBreakerNames() {
+        Set<String> all = new HashSet<>(breakers == null ? Set.of() : breakers.names());
+        own.forEach(hooks -> all.addAll(hooks.openBreakerNames()));
+        return all;
     }
 
     @Override

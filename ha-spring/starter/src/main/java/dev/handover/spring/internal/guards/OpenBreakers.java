@@ -6,12 +6,12 @@ import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.ListableBeanFactory;
 
-/** Counts the open circuit breakers of the application and of its guards, except those that were forced open. */
-public final class OpenBreakers implements IntSupplier {
+/** Finds the open circuit breakers of the application and of its guards, except those that were forced open. */
+public final class OpenBreakers {
     private final Set<CircuitBreakerRegistry> registries = new HashSet<>();
 
     public OpenBreakers(ListableBeanFactory beans) {
@@ -21,9 +21,8 @@ public final class OpenBreakers implements IntSupplier {
                 .forEach(guard -> registries.add(guard.registry().circuitBreakers()));
     }
 
-    @Override
-    public int getAsInt() {
-        return (int) open().count();
+    public Set<String> names() {
+        return open().map(CircuitBreaker::getName).collect(Collectors.toSet());
     }
 
     /** A breaker leaves the open state only at a call, and an instance that is not live gets none. */
