@@ -5,9 +5,11 @@ import dev.handover.takeover.bluegreen.Difference.Strength;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Finding;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Verdict;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -56,7 +58,8 @@ final class SignalAnalysis {
      * @param isDelayed whether the old version has kept the new one from the work of a signal
      * @param breakers what the circuit breakers show
      */
-    Finding judge(SwitchPlan plan, Duration baked, Duration reported, Predicate<String> isDelayed, Difference breakers) {
+    Finding judge(
+            SwitchPlan plan, Duration baked, Duration reported, Predicate<String> isDelayed, Difference breakers) {
         boolean timedOut = baked.compareTo(plan.timeout(SwitchStep.BAKE)) >= 0;
         MissingWork missing = new MissingWork(old, fresh, reported, plan);
         Difference worst = missing.refusalsOfService(requests);
@@ -66,7 +69,8 @@ final class SignalAnalysis {
                     .or(Signals.isRequest(signal) ? missing.refusalsOf(signal) : Difference.NONE);
         }
         if (analysis instanceof DefaultAnalysis settings) {
-            worst = worst.or(breakers).or(routes.judgeTogether(reported))
+            worst = worst.or(breakers)
+                    .or(routes.judgeTogether(reported))
                     .or(listeners.judgeTogether(reported))
                     .or(silence(missing, settings.minRequests(), isDelayed));
         }
@@ -127,6 +131,7 @@ final class SignalAnalysis {
         Predicate<String> known = old.before()::containsKey;
         return Stream.of(
                         doubt,
+                        newErrors(),
                         named("compared", ran.and(known).and(this::hasRunEnough)),
                         named("not judged, because rejected messages are not visible", observed.negate()),
                         named("too rare to compare", ran.and(known).and(one -> !hasRunEnough(one))),
@@ -138,6 +143,19 @@ final class SignalAnalysis {
                                 : "")
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining("; "));
+    }
+
+    /** Names the signals that have failed more often than before, so that a person can judge what the rules cannot. */
+    private String newErrors() {
+        List<String> failing = new ArrayList<>();
+        new TreeMap<>(fresh.since()).forEach((signal, since) -> {
+            Outcomes before = old.before(signal).latest();
+            if (since.errorRate() > before.errorRate() && !fresh.ignores(signal)) {
+                failing.add(signal + " (" + since.failed() + " of " + since.admitted() + " failed, before "
+                        + before.failed() + " of " + before.admitted() + ")");
+            }
+        });
+        return failing.isEmpty() ? "" : "new errors, too few or too brief to decide: " + Difference.names(failing);
     }
 
     private String named(String what, Predicate<String> which) {

@@ -50,6 +50,21 @@ class DefaultAnalysisTest {
     }
 
     @Test
+    void shouldShowNewErrorsThatWereTooFewToDecide() {
+        Finding finding = played.play(300, monitor -> {
+            answer(monitor, 5, 200);
+            monitor.recordResponse("GET /broken", 1_000_000, 500);
+            if (played.second % 5 == 0) {
+                monitor.recordResponse("POST /pay", 1_000_000, played.second == 10 ? 500 : 200);
+            }
+        });
+
+        assertThat(finding.verdict()).isEqualTo(Verdict.PASS);
+        assertThat(finding.reason())
+                .contains("; new errors, too few or too brief to decide: POST /pay (1 of 12 failed, before 0 of 60);");
+    }
+
+    @Test
     void shouldFindASmallIncreaseOfErrors() {
         Finding finding = played.play(300, monitor -> {
             answer(monitor, 100, 200);

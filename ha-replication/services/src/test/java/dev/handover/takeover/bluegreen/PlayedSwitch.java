@@ -5,6 +5,7 @@ import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.takeover.bluegreen.InstanceReport.Task;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Finding;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Verdict;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -16,22 +17,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
-/** One switch between two monitors, with the default plan and a clock that moves a second at a time. */
+/** One switch between two monitors, with a clock that moves a second at a time. */
 final class PlayedSwitch {
     static final long SECOND = 1_000_000_000;
-    private static final Switching BAKE = new Switching(
-            new UUID(0, 0),
-            SwitchPlan.to("green"),
-            "blue",
-            "1",
-            "2",
-            SwitchStep.BAKE,
-            Set.of(),
-            new TreeMap<>(),
-            "",
-            Map.of(),
-            true);
 
+    private final Switching bake;
     private final AtomicLong now = new AtomicLong();
     final TrafficMonitor old = new TrafficMonitor(now::get);
     final TrafficMonitor fresh = new TrafficMonitor(now::get);
@@ -45,6 +35,25 @@ final class PlayedSwitch {
     /** Time since the switch. The new version gets the work from 1 on. */
     int second;
 
+    PlayedSwitch() {
+        this(Duration.ofMinutes(1));
+    }
+
+    PlayedSwitch(Duration bakeTime) {
+        bake = new Switching(
+                new UUID(0, 0),
+                SwitchPlan.to("green").withBakeTime(bakeTime),
+                "blue",
+                "1",
+                "2",
+                SwitchStep.BAKE,
+                Set.of(),
+                new TreeMap<>(),
+                "",
+                Map.of(),
+                true);
+    }
+
     /** Plays the history and the bake time, and returns the finding with which the switch ends. */
     Finding play(int historySeconds, Consumer<TrafficMonitor> workOfASecond) {
         BreakerEpisodes episodes = new BreakerEpisodes();
@@ -54,11 +63,13 @@ final class PlayedSwitch {
             old.tick();
             episodes.observe(openBreakers.apply(second), now.get());
         }
-        TrafficSample before = old.between(now.get() - 60 * SECOND, now.get(), openBreakers.apply(0).size());
+        TrafficSample before = old.between(
+                now.get() - 60 * SECOND, now.get(), openBreakers.apply(0).size());
         Map<String, Long> oldBreakers = episodes.baseline(openBreakers.apply(0), now.get());
-        episodes.beginBake(BAKE.plan().bakeTime());
+        episodes.beginBake(bake.plan().bakeTime());
         Signals baseline = old.baseline();
-        List.of(old, fresh).forEach(monitor -> monitor.mark(5 * SECOND, 30 * SECOND));
+        long bakeSeconds = bake.plan().bakeTime().toSeconds();
+        List.of(old, fresh).forEach(monitor -> monitor.mark(5 * SECOND, bakeSeconds * SECOND / 2));
         for (; ; second++) {
             now.addAndGet(SECOND);
             workOfASecond.accept(fresh);
@@ -67,22 +78,24 @@ final class PlayedSwitch {
             Map<String, Long> breakers = episodes.observe(openBreakers.apply(second), now.get());
             reports.put(NodeId.of("green"), report("green", fresh, TrafficSample.none(), Signals.NONE, breakers));
             Evidence evidence =
-                    new Evidence(NodeId.of("blue"), Instant.EPOCH, second * SECOND, List.of(), reports, true, BAKE::id);
-            Finding finding = new Comparison(analysis, BAKE, evidence).judge();
-            if (finding.verdict() == Verdict.FAIL || second >= (finding.verdict() == Verdict.PASS ? 60 : 180)) {
+                    new Evidence(NodeId.of("blue"), Instant.EPOCH, second * SECOND, List.of(), reports, true, bake::id);
+            Finding finding = new Comparison(analysis, bake, evidence).judge();
+            if (finding.verdict() == Verdict.FAIL
+                    || second >= (finding.verdict() == Verdict.PASS ? 1 : 3) * bakeSeconds) {
                 return finding;
             }
         }
     }
 
-    private InstanceReport report(String colour, TrafficMonitor monitor, TrafficSample before, Signals baseline, Map<String, Long> breakers) {
+    private InstanceReport report(
+            String colour, TrafficMonitor monitor, TrafficSample before, Signals baseline, Map<String, Long> breakers) {
         return new InstanceReport(
                 NodeId.of(colour),
-                BAKE.id(),
+                bake.id(),
                 colour,
                 "1",
                 1,
-                BAKE.id(),
+                bake.id(),
                 new TreeMap<>(),
                 Task.NONE,
                 Task.NONE,
@@ -97,6 +110,7 @@ final class PlayedSwitch {
                         List.of(),
                         null,
                         monitor.signalsSinceMark(baseline, List.of()),
-                        monitor == old ? finishing : FinishingRuns.NONE, colour.equals(onlyCounts) ? Map.of() : breakers));
+                        monitor == old ? finishing : FinishingRuns.NONE,
+                        colour.equals(onlyCounts) ? Map.of() : breakers));
     }
 }
