@@ -185,7 +185,7 @@ final class SwitchCommand {
                                 step.number() >= first && step.to().equals(text) && ofTrials.contains(step.step()));
     }
 
-    private static CommandResult withAnswer(CommandResult result, String answer) {
+    private CommandResult withAnswer(CommandResult result, String answer) {
         int way = answer.lastIndexOf(SwitchRequest.WAY_BACK);
         if (way < 0) {
             return result.with("state", answer); // from an earlier release
@@ -196,7 +196,8 @@ final class SwitchCommand {
         if (warning >= 0) {
             result.with("warning", answer.substring(warning + SwitchRequest.WARNING.length(), way));
         }
-        return result.with("wayBack", wayBack)
+        // After going back, there is no further way back. Saying so would read like a refusal.
+        return (kind == State.BACK ? result.withFields("wayBack", wayBack) : result.with("wayBack", wayBack))
                 .withFields("wayBackOpen", !wayBack.startsWith(SwitchRequest.CLOSED))
                 .withFields("standIn", warning >= 0);
     }

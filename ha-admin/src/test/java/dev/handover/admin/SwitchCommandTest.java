@@ -3,6 +3,7 @@ package dev.handover.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import dev.handover.NodeId;
 import dev.handover.TestEnvironment;
 import dev.handover.TestThread;
 import dev.handover.Tier;
@@ -99,7 +100,9 @@ class SwitchCommandTest {
                 Await.until(
                         "the way back opens",
                         () -> Boolean.TRUE.equals(ask("orders", "--json").json().get("wayBackOpen")));
-                assertThat(ask("orders", "--back", "--wait").out()).contains("live: green");
+                assertThat(ask("orders", "--back").out())
+                        .contains("live: green")
+                        .doesNotContain("closed");
                 Await.until("green is live", green::isLive);
             }
             blue.close();
@@ -121,7 +124,8 @@ class SwitchCommandTest {
             assertThat(ask("order", "--deploy", "true").code()).isEqualTo(Admin.REFUSED);
             assertThat(ask("orders", "--deploy", "true", "--to", "blue").code()).isEqualTo(Admin.REFUSED);
             assertThat(ask("orders", "--deploy", "true", "--back").code()).isEqualTo(2);
-            assertThat(ask("orders", "--deploy", "true", "--instances", "0").err()).contains("at least 1");
+            assertThat(ask("orders", "--deploy", "true", "--instances", "0").err())
+                    .contains("at least 1");
             assertThat(ask("orders", "--to", "green", "--instances", "2").err()).contains("needs --deploy");
             assertThat(ask("orders", "--deploy", "false").err()).contains("'false green' ended with 1");
 
@@ -143,7 +147,8 @@ class SwitchCommandTest {
                 cluster.start("a");
                 try (BlueGreen again = deployed(cluster.node("a"), "blue", () -> true)) {
                     Ran ran = settings.get();
-                    assertThat(ran.err()).contains("a: it ran before; the script must replace every process", "BAKE, blue is live");
+                    assertThat(ran.err())
+                            .contains("a: it ran before; the script must replace every process", "BAKE, blue is live");
                     assertThat(ran.code()).isZero();
                     assertThat(again.status().wanted()).isEqualTo("blue");
                 }
@@ -161,7 +166,10 @@ class SwitchCommandTest {
                 TestEnvironment.current().sleep(Duration.ofSeconds(15).toNanos());
                 assertThat(ask("orders").out()).doesNotContain("switch to green");
                 if (!node.equals("c")) {
-                    cluster.start(node);
+                    cluster.run(node, () -> HaNode.builder(NodeId.of(node))
+                            .voters(voters)
+                            .transport(TestNodes.transport())
+                            .dataDirectory(cluster.data(node)));
                 }
                 deployed(cluster.node(node), "green", () -> true);
             }

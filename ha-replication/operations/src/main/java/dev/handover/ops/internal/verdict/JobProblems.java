@@ -147,7 +147,7 @@ public final class JobProblems {
                                 ? "It has succeeded " + (failingVersion.isEmpty() ? "before" : "in this version")
                                         + ", so check its data and the services that it calls."
                                 : "It last succeeded in version " + success.version()
-                                        + ". Go back to that, or fix the cause.")
+                                        + ". Unless that version is live again, go back to it or fix the cause.")
                         .orElse("Fix the cause, or go back if a release brought it.")
                 + " The instance's log has the details.";
     }
