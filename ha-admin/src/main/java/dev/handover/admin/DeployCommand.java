@@ -86,7 +86,9 @@ final class DeployCommand {
             before = StoredSwitch.read(connection.store(), service);
             colour = nextColour(before); // an operator may have gone back meanwhile
         }
-        List<String> earlier = reports(node -> true).stream().map(report -> report.getProperty("process", "")).toList();
+        List<String> earlier = reports(node -> true).stream()
+                .map(report -> report.getProperty("process", ""))
+                .toList();
         output.say("waiting: for '" + script + " " + colour + "'");
         int code = arguments.host().run(script, colour);
         if (code != 0) {
@@ -215,7 +217,9 @@ final class DeployCommand {
                 throw timedOut(progress + advice);
             }
             long least = acceptsFewer ? 1 : wanted;
-            advice = deployed.hasEarlierProcess() ? "; the script must replace every process, even an unchanged one" : "";
+            advice = deployed.hasEarlierProcess()
+                    ? "; the script must replace every process, even an unchanged one"
+                    : "";
             if (deployed.ready() >= least) {
                 String request = colour + " " + SwitchRequest.INSTANCES + least + " " + String.join(" ", earlier);
                 SwitchRequest answer = new SwitchRequests(store, service).ask(State.DEPLOYED, request);

@@ -18,7 +18,8 @@ record DeployedColour(int ready, String obstacles, boolean hasEarlierProcess) {
         List<String> obstacles = new ArrayList<>();
         boolean hasEarlierProcess = false;
         for (Properties report : reports) {
-            String why = "true".equals(report.getProperty("refuses")) ? "it is not ready" : report.getProperty("unfit", "");
+            String why =
+                    "true".equals(report.getProperty("refuses")) ? "it is not ready" : report.getProperty("unfit", "");
             if (earlierProcesses.contains(report.getProperty("process", ""))) {
                 hasEarlierProcess = true;
                 why = "it ran before";

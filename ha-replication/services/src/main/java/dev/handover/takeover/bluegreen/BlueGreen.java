@@ -427,7 +427,8 @@ public final class BlueGreen implements AutoCloseable {
     }
 
     CompletableFuture<SwitchStatus> beginDeployed(SwitchPlan plan, long instances, List<String> earlierProcesses) {
-        return begun((record, evidence) -> Deployments.trial(service(), record, plan, instances, earlierProcesses, evidence));
+        return begun((record, evidence) ->
+                Deployments.trial(service(), record, plan, instances, earlierProcesses, evidence));
     }
 
     private CompletableFuture<SwitchStatus> begun(BiFunction<SwitchRecord, Evidence, SwitchRecord> begin) {

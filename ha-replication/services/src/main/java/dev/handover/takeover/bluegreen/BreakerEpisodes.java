@@ -40,10 +40,13 @@ final class BreakerEpisodes {
 
     /** Notes which breakers are open now, and returns the length of each unfinished episode in milliseconds. */
     Map<String, Long> observe(Set<String> open, long now) {
-        open.forEach(name -> episodes.merge(name, new Episode(now, now), (old, next) -> new Episode(old.firstOpenNanos, now)));
+        open.forEach(name ->
+                episodes.merge(name, new Episode(now, now), (old, next) -> new Episode(old.firstOpenNanos, now)));
         episodes.values().removeIf(episode -> now - episode.lastOpenNanos > recoveryNanos);
         Map<String, Long> lengths = new TreeMap<>();
-        episodes.entrySet().stream().limit(MOST).forEach(one -> lengths.put(one.getKey(), one.getValue().millis()));
+        episodes.entrySet().stream()
+                .limit(MOST)
+                .forEach(one -> lengths.put(one.getKey(), one.getValue().millis()));
         return lengths;
     }
 

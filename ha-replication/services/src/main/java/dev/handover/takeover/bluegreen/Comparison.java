@@ -40,8 +40,8 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
         } catch (RuntimeException e) {
             whole = new Finding(Verdict.UNDECIDED, Passwords.masked("the analysis threw " + e));
         }
-        Finding parts =
-                new SignalAnalysis(old, fresh, analysis).judge(current.plan(), baked, reported(), this::isDelayed, breakers());
+        Finding parts = new SignalAnalysis(old, fresh, analysis)
+                .judge(current.plan(), baked, reported(), this::isDelayed, breakers());
         if (parts.verdict() == Verdict.FAIL) {
             return new Finding(
                     Verdict.FAIL, (whole.verdict() == Verdict.FAIL ? whole.reason() + "; " : "") + parts.reason());
@@ -60,7 +60,8 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
         int before = sum(current.from(), InstanceReport::before).openBreakers();
         int since = sum(current.to(), InstanceReport::since).openBreakers();
         if ((before > 0 && old.isEmpty()) || (since > 0 && fresh.isEmpty())) { // an earlier release only counts
-            return Difference.of(since > before ? Strength.LASTING : Strength.NONE, "more open breakers", before, since);
+            return Difference.of(
+                    since > before ? Strength.LASTING : Strength.NONE, "more open breakers", before, since);
         }
         Duration timeout = current.plan().timeout(SwitchStep.BAKE);
         return fresh.entrySet().stream()
@@ -71,7 +72,8 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
 
     private Map<String, Long> episodes(String colour) {
         Map<String, Long> longest = new TreeMap<>();
-        reports(colour).forEach(one -> one.breakers().forEach((name, millis) -> longest.merge(name, millis, Math::max)));
+        reports(colour)
+                .forEach(one -> one.breakers().forEach((name, millis) -> longest.merge(name, millis, Math::max)));
         return longest;
     }
 

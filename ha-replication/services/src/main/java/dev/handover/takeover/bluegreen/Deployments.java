@@ -18,7 +18,12 @@ final class Deployments {
      * @throws SwitchRefusedException if the trial cannot begin, or not yet
      */
     static SwitchRecord trial(
-            String service, SwitchRecord record, SwitchPlan plan, long instances, List<String> earlier, Evidence evidence) {
+            String service,
+            SwitchRecord record,
+            SwitchPlan plan,
+            long instances,
+            List<String> earlier,
+            Evidence evidence) {
         boolean isLive = record.live().equals(plan.to());
         List<String> waits = new ArrayList<>();
         for (InstanceReport report : evidence.reports().values()) {

@@ -282,7 +282,8 @@ record InstanceReport(
                                 fields.parts("overdue"),
                                 Standby.decode(fields),
                                 Signals.decode(fields),
-                                FinishingRuns.decode(fields), breakers)
+                                FinishingRuns.decode(fields),
+                                breakers)
                         : null);
     }
 }

@@ -61,7 +61,8 @@ public record ThresholdAnalysis(
         if (since.openBreakers() > before.openBreakers()) {
             return new Finding(
                     Verdict.FAIL,
-                    since.openBreakers() + " breakers are open, " + before.openBreakers() + " were before; before: " + before + "; since: " + since);
+                    since.openBreakers() + " breakers are open, " + before.openBreakers() + " were before; before: "
+                            + before + "; since: " + since);
         }
         return judgeRequests(before, since);
     }

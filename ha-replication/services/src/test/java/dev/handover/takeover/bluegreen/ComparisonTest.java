@@ -277,7 +277,8 @@ class ComparisonTest {
                             List.of(),
                             new InstanceReport.Standby("", false, true),
                             monitor.signalsSinceMark(baseline, ignored),
-                            FinishingRuns.NONE, Map.of()));
+                            FinishingRuns.NONE,
+                            Map.of()));
         }
     }
 }
