@@ -32,7 +32,7 @@ final class FailingListener {
         boolean skips = since.failed() >= FEWEST && slices > 1 && reported.compareTo(SOONEST) >= 0;
         // A message that is retried for ever counts once, and keeps all later ones waiting.
         boolean isBlocked = reported.compareTo(Variation.LONG) >= 0
-                && (before.variation().isDueWithin(reported) || before.minute().served() >= Series.MANY);
+                && (before.variation().isDueWithin(reported) || before.minute().served() >= Series.RELIABLE_COUNT);
         return Difference.of(
                 skips || isBlocked ? Strength.CERTAIN : Strength.NONE,
                 "more errors in " + signal + ", which has handled no message",

@@ -16,7 +16,7 @@ import java.util.function.ToLongFunction;
  */
 record MissingWork(Signals old, Signals fresh, Duration reported, SwitchPlan plan) {
     /** Share of the expected successes that is an ordinary change of traffic. */
-    private static final double USUAL = 0.8;
+    private static final double USUAL_SUCCESS_SHARE = 0.8;
     /** Factor by which the additional refusals may differ from the successes that they replace. */
     private static final double MISMATCH = 3;
 
@@ -31,7 +31,7 @@ record MissingWork(Signals old, Signals fresh, Duration reported, SwitchPlan pla
     /** Only requests show that the new version still has a route. Jobs and listeners need time to move. */
     Difference silenceOf(String signal) {
         boolean isExpected = Signals.isRequest(signal)
-                ? fresh.slices(signal).size() >= Series.LASTING
+                ? fresh.slices(signal).size() >= Series.MIN_SLICES
                 : fresh.since().containsKey(signal)
                         && plan.timeout(SwitchStep.BAKE).compareTo(Variation.LONG) >= 0;
         return isExpected
@@ -77,7 +77,8 @@ record MissingWork(Signals old, Signals fresh, Duration reported, SwitchPlan pla
     }
 
     private Difference refusals(String name, List<String> own, List<String> suspects, boolean isCertain) {
-        return replace(own, suspects, Outcomes::served) || replace(own, suspects, Outcomes::succeeded)
+        return refusalsReplaceSuccesses(own, suspects, Outcomes::served)
+                        || refusalsReplaceSuccesses(own, suspects, Outcomes::succeeded)
                 ? Difference.of(
                         isCertain ? Strength.CERTAIN : Strength.LASTING,
                         name + " succeeds less often, while more requests are turned away",
@@ -92,8 +93,8 @@ record MissingWork(Signals old, Signals fresh, Duration reported, SwitchPlan pla
      * @param suspects the signals among which the missing requests can have been turned away
      * @param good counts the successes, with or without redirects
      */
-    private boolean replace(List<String> own, List<String> suspects, ToLongFunction<Outcomes> good) {
-        ToLongFunction<Outcomes> away = counts -> counts.all() - counts.failed() - good.applyAsLong(counts);
+    private boolean refusalsReplaceSuccesses(List<String> own, List<String> suspects, ToLongFunction<Outcomes> good) {
+        ToLongFunction<Outcomes> turnedAway = counts -> counts.all() - counts.failed() - good.applyAsLong(counts);
         long sliceNanos = Slice.nanosIn(plan.bakeTime());
         long ended = reported.toNanos() / sliceNanos;
         long parts = Math.min(Series.PARTS, ended);
@@ -106,13 +107,14 @@ record MissingWork(Signals old, Signals fresh, Duration reported, SwitchPlan pla
         if (parts < 2 || parts * expected < 2 * Variation.SEVERAL) {
             return false;
         }
-        double usuallyAway = minutes * away.applyAsLong(old.beforeAll(suspects).minute());
+        double usuallyAway =
+                minutes * turnedAway.applyAsLong(old.beforeAll(suspects).minute());
         List<Long> matching = new ArrayList<>();
         for (long end = ended; end > ended - parts * length; end -= length) {
             long seen = count(own, good, end - length, end);
-            long refused = count(suspects, away, end - length, end);
+            long refused = count(suspects, turnedAway, end - length, end);
             double perMissing = (refused - usuallyAway) / (expected - seen);
-            if (seen >= USUAL * expected || perMissing < 1 / MISMATCH) {
+            if (seen >= USUAL_SUCCESS_SHARE * expected || perMissing < 1 / MISMATCH) {
                 return false;
             } else if (perMissing <= MISMATCH
                     || (seen == 0 && own.equals(suspects))) { // otherwise a crawler has added many
@@ -126,7 +128,7 @@ record MissingWork(Signals old, Signals fresh, Duration reported, SwitchPlan pla
         Collections.sort(matching);
         double throughout = (double) matching.get((matching.size() - 1) / 2) * ended / length;
         return old.requests().variation().isDueWithin(reported)
-                || 2 * away.applyAsLong(fresh.sinceAll(suspects)) > throughout;
+                || 2 * turnedAway.applyAsLong(fresh.sinceAll(suspects)) > throughout;
     }
 
     private long count(List<String> signals, ToLongFunction<Outcomes> which, long from, long until) {

@@ -15,39 +15,39 @@ import java.util.stream.Stream;
  */
 record Series(SortedMap<Integer, Point> points) {
     /** Fewest slices of a difference that lasts. */
-    static final int LASTING = 3;
+    static final int MIN_SLICES = 3;
     /** Number of parts of a series, each of which must show the difference. */
     static final int PARTS = 4;
     /** Number of outcomes that give a reliable picture. */
-    static final int MANY = 50;
+    static final int RELIABLE_COUNT = 50;
 
     /** Bad cases among all, and how many of them the old version explains. */
-    record Point(double hits, double trials, double expected) {
+    record Point(double bad, double trials, double expected) {
         static final Point NONE = new Point(0, 0, 0);
 
         Point plus(Point other) {
-            return new Point(hits + other.hits, trials + other.trials, expected + other.expected);
+            return new Point(bad + other.bad, trials + other.trials, expected + other.expected);
         }
 
         Point times(double factor) {
-            return new Point(hits * factor, trials * factor, expected * factor);
+            return new Point(bad * factor, trials * factor, expected * factor);
         }
 
         boolean exceeds(double margin) {
-            return trials > 0 && hits > expected + margin * trials;
+            return trials > 0 && bad > expected + margin * trials;
         }
 
         /** Returns the log likelihood ratio of two shares against a common one; 0 unless this one is higher. */
-        double evidence(double oldTrials) {
+        double logLikelihoodRatio(double oldTrials) {
             if (!exceeds(0)) {
                 return 0;
             }
-            double oldHits = oldTrials * expected / trials;
-            double common = (oldHits + hits) / (oldTrials + trials);
-            return surprise(oldHits, oldTrials * common)
-                    + surprise(oldTrials - oldHits, oldTrials * (1 - common))
-                    + surprise(hits, trials * common)
-                    + surprise(trials - hits, trials * (1 - common));
+            double oldBad = oldTrials * expected / trials;
+            double common = (oldBad + bad) / (oldTrials + trials);
+            return surprise(oldBad, oldTrials * common)
+                    + surprise(oldTrials - oldBad, oldTrials * (1 - common))
+                    + surprise(bad, trials * common)
+                    + surprise(trials - bad, trials * (1 - common));
         }
 
         private static double surprise(double seen, double expected) {
@@ -77,7 +77,7 @@ record Series(SortedMap<Integer, Point> points) {
     }
 
     /** Leaves out the slices in which the rest of the whole was bad, too. They say nothing about this part. */
-    Series apartFrom(Series whole) {
+    Series withoutSharedTrouble(Series whole) {
         SortedMap<Integer, Point> own = new TreeMap<>(points);
         own.entrySet().removeIf(one -> whole.points
                 .getOrDefault(one.getKey(), Point.NONE)
@@ -87,7 +87,7 @@ record Series(SortedMap<Integer, Point> points) {
     }
 
     /** Gives each slice the same weight. */
-    Series asVotes() {
+    Series equallyWeighted() {
         SortedMap<Integer, Point> votes = new TreeMap<>(points);
         votes.replaceAll((index, point) -> point.times(1 / point.trials));
         return new Series(votes);

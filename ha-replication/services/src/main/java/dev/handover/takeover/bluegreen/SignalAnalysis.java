@@ -96,7 +96,7 @@ final class SignalAnalysis {
         Outcomes before = old.beforeAll(traffic).latest();
         Outcomes since = fresh.sinceAll(traffic);
         boolean mayGetMore =
-                minRequests == null && since.admitted() < Series.MANY && before.served() >= Variation.SEVERAL;
+                minRequests == null && since.admitted() < Series.RELIABLE_COUNT && before.served() >= Variation.SEVERAL;
         return worst.or(Difference.of(mayGetMore ? Strength.POSSIBLE : Strength.NONE, "little traffic", before, since));
     }
 
@@ -109,7 +109,7 @@ final class SignalAnalysis {
                                 .map(Slice::index)
                                 .distinct()
                                 .count()
-                        >= Series.LASTING;
+                        >= Series.MIN_SLICES;
     }
 
     /** Returns the signals whose verdict is still open. */

@@ -111,17 +111,21 @@ final class SignalCounters {
         Map<String, Baseline> before = new TreeMap<>();
         counters.forEach((name, counter) -> before.put(name, counter.baseline(now, active)));
         before.values().removeIf(Baseline.NONE::equals);
-        List<Integer> cold = IntStream.range(0, early.size())
-                .mapToObj(stage -> cold(stage, early.size() - 1))
+        List<Integer> warmUpBuckets = IntStream.range(0, early.size())
+                .mapToObj(stage -> warmUpBuckets(stage, early.size() - 1))
                 .toList();
         Signals.Service service = new Signals.Service(
-                requests.baseline(now, active).variation(), outages.isFailing(), cold, outages.longestMillis(now), 0);
+                requests.baseline(now, active).variation(),
+                outages.isFailing(),
+                warmUpBuckets,
+                outages.longestMillis(now),
+                0);
         return new Signals(
                 before, SignalHistory.MINUTE.toMillis(), Map.of(), List.of(), age, early, Map.of(), service, Set.of());
     }
 
     /** Compares two stages route by route, so that another mix of requests does not look like a warm-up. */
-    private int cold(int stage, int warm) {
+    private int warmUpBuckets(int stage, int warm) {
         double sum = 0;
         long weights = 0;
         for (SignalHistory counter : counters.values()) {

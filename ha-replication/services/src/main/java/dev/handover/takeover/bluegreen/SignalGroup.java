@@ -18,15 +18,15 @@ final class SignalGroup {
     /** Accepted probability of a false alarm, however many signals there are. */
     private static final double FALSE_ALARMS = 0.004;
     /** Increase of one signal's share of failures that does not matter. */
-    private static final double MARGIN = 0.05;
+    private static final double ERROR_MARGIN = 0.05;
     /** The same for its share of slow slices. */
     private static final double SLOW_MARGIN = 0.3;
     /** Increase of a share, even over the worst slice, that leaves no doubt. */
-    private static final double MOSTLY = 0.6;
+    private static final double DECISIVE_MARGIN = 0.6;
     /** A shorter history counts as that many cases, so that new work that only fails is rejected. */
-    private static final int ASSUMED = 5;
+    private static final int MIN_OLD_TRIALS = 5;
     /** Time after which a busy version without any success is rejected. */
-    private static final Duration OUTAGE = Duration.ofSeconds(4);
+    private static final Duration LONGEST_OUTAGE = Duration.ofSeconds(4);
 
     /** A second. A job runs too rarely for its code to be compiled within the bake time, and no client waits for it. */
     private static final Duration JOB_SLACK = Duration.ofSeconds(1).dividedBy(Signals.JOB_SCALE);
@@ -34,14 +34,14 @@ final class SignalGroup {
     private final Signals old;
     private final Signals fresh;
     private final List<String> signals;
-    private final double margin;
+    private final double errorMargin;
     /** Null if the application's own analysis judges latencies. */
     private final @Nullable Duration slack;
 
-    private final int cold;
+    private final int warmUpBuckets;
     private final Series allErrors;
     private final Series allSlow;
-    private final double threshold;
+    private final double minLogLikelihood;
     /** False if the switch has begun in an outage. */
     private final boolean neverSucceeded;
 
@@ -52,11 +52,13 @@ final class SignalGroup {
                 .filter(kind)
                 .filter(one -> fresh.since(one).admitted() > 0)
                 .toList();
-        margin = Math.max(MARGIN, analysis instanceof ThresholdAnalysis limits ? limits.errorMargin() : 0);
+        errorMargin = Math.max(ERROR_MARGIN, analysis instanceof ThresholdAnalysis limits ? limits.errorMargin() : 0);
         slack = analysis instanceof DefaultAnalysis settings ? settings.slack() : null;
         int stage = EarlyLatencies.stage(fresh.age() / 2);
-        cold = stage < old.requests().cold().size() ? old.requests().cold().get(stage) : 0;
-        threshold = Math.log(Math.max(1, signals.size()) / FALSE_ALARMS);
+        warmUpBuckets = stage < old.requests().warmUpBuckets().size()
+                ? old.requests().warmUpBuckets().get(stage)
+                : 0;
+        minLogLikelihood = Math.log(Math.max(1, signals.size()) / FALSE_ALARMS);
         neverSucceeded =
                 fresh.sinceAll(signals).served() == 0 && !old.requests().failing();
         List<String> pooled = slack == null
@@ -73,7 +75,7 @@ final class SignalGroup {
         List<String> one = List.of(signal);
         Difference errors = moreErrors(one, errorsOf(signal));
         boolean wasSlow = fresh.slices(signal).stream().anyMatch(slice -> isSlow(signal, slice));
-        return wasSlow ? errors.or(slower(one, slowness(one, false).apartFrom(allSlow))) : errors;
+        return wasSlow ? errors.or(slower(one, slowness(one, false).withoutSharedTrouble(allSlow))) : errors;
     }
 
     /** Finds what is spread over many signals. */
@@ -81,15 +83,15 @@ final class SignalGroup {
         Baseline before = old.beforeAll(signals);
         Point sum = allErrors.sum();
         Strength errors = Strength.NONE;
-        boolean isBusy = sum.hits() >= Series.MANY || before.minute().served() >= Series.MANY;
-        if (sum.hits() >= Variation.SEVERAL) {
+        boolean isBusy = sum.bad() >= Series.RELIABLE_COUNT || before.minute().served() >= Series.RELIABLE_COUNT;
+        if (sum.bad() >= Variation.SEVERAL) {
             errors = strengthOfErrors(
                     allErrors,
                     errors(signals, true),
                     ThresholdAnalysis.defaults().errorMargin(),
-                    Math.max(Series.MANY, before.latest().admitted()));
-            if (errors != Strength.CERTAIN && fresh.sinceAll(signals).served() == 0 && sum.exceeds(MOSTLY)) {
-                errors = neverSucceeded && isBusy && reported.compareTo(OUTAGE) >= 0
+                    Math.max(Series.RELIABLE_COUNT, before.latest().admitted()));
+            if (errors != Strength.CERTAIN && fresh.sinceAll(signals).served() == 0 && sum.exceeds(DECISIVE_MARGIN)) {
+                errors = neverSucceeded && isBusy && reported.compareTo(LONGEST_OUTAGE) >= 0
                         ? Strength.CERTAIN
                         : Strength.LASTING;
             }
@@ -103,18 +105,18 @@ final class SignalGroup {
     /** Returns whether requests have begun to fail altogether, for far longer than they ever did before. */
     private boolean isInOutage() {
         long millis = fresh.requests().outageMillis();
-        return millis >= OUTAGE.toMillis()
-                && millis > Series.LASTING * old.requests().longestOutageMillis()
+        return millis >= LONGEST_OUTAGE.toMillis()
+                && millis > Series.MIN_SLICES * old.requests().longestOutageMillis()
                 && fresh.sinceAll(signals).served() > 0
                 && signals.stream().allMatch(Signals::isRequest)
-                && allErrors.latest(1).sum().exceeds(MOSTLY);
+                && allErrors.latest(1).sum().exceeds(DECISIVE_MARGIN);
     }
 
     /** Returns whether work that used to succeed, or is new, has only failed. */
     boolean onlyFails(String signal) {
         Outcomes since = fresh.since(signal);
         return since.served() == 0
-                && since.failed() >= (Signals.isJob(signal) ? 1 : Series.LASTING)
+                && since.failed() >= (Signals.isJob(signal) ? 1 : Series.MIN_SLICES)
                 && old.before(signal).latest().errorRate() <= 0.5;
     }
 
@@ -123,17 +125,24 @@ final class SignalGroup {
         if (since.failed() == 0) {
             return Strength.NONE;
         }
-        long oldTrials = Math.max(ASSUMED, old.before(signal).latest().admitted());
+        long oldTrials = Math.max(MIN_OLD_TRIALS, old.before(signal).latest().admitted());
         List<String> one = List.of(signal);
         Strength found = strengthOfErrors(
-                errors(one, false).apartFrom(allErrors), errors(one, true).apartFrom(allErrors), margin, oldTrials);
+                errors(one, false).withoutSharedTrouble(allErrors),
+                errors(one, true).withoutSharedTrouble(allErrors),
+                errorMargin,
+                oldTrials);
         // Work that has only failed may have no time for a series, and an earlier release reports none.
         boolean byTotal = fresh.service() == null
                 || (since.served() == 0 && (Signals.isJob(signal) || since.failed() >= Variation.SEVERAL));
         Point total = failures(signal, since, false);
-        boolean isBeyondChance = total.evidence(oldTrials) > threshold
+        boolean isBeyondChance = total.logLikelihoodRatio(oldTrials) > minLogLikelihood
                 || (Signals.isJob(signal) && since.served() == 0 && total.expected() == 0);
-        if (found != Strength.CERTAIN && byTotal && since.failed() > 1 && total.exceeds(margin) && isBeyondChance) {
+        if (found != Strength.CERTAIN
+                && byTotal
+                && since.failed() > 1
+                && total.exceeds(errorMargin)
+                && isBeyondChance) {
             return Strength.LASTING;
         }
         return found == Strength.NONE && onlyFails(signal) ? Strength.POSSIBLE : found;
@@ -142,7 +151,8 @@ final class SignalGroup {
     private Strength strengthOfErrors(Series usual, Series worst, double tolerated, long oldTrials) {
         Strength found = strength(usual, tolerated, oldTrials);
         boolean beyondHistory = strength(worst, tolerated, oldTrials) == Strength.LASTING
-                || strength(worst.latest(Slice.WINDOW / 2), Math.max(MOSTLY, tolerated), oldTrials) == Strength.LASTING;
+                || strength(worst.latest(Slice.WINDOW / 2), Math.max(DECISIVE_MARGIN, tolerated), oldTrials)
+                        == Strength.LASTING;
         return (beyondHistory && (worst.size() >= Slice.WINDOW / 2)) || (found == Strength.LASTING && neverSucceeded)
                 ? Strength.CERTAIN
                 : found;
@@ -151,19 +161,20 @@ final class SignalGroup {
     /** The rule for errors and latencies alike: a difference must last, and must be too large for chance. */
     private Strength strength(Series series, double tolerated, long oldTrials) {
         Series window = series.latest(Slice.WINDOW);
-        if (window.size() >= Series.LASTING
+        if (window.size() >= Series.MIN_SLICES
                 && window.lasts(tolerated)
-                && window.sum().evidence(oldTrials) > threshold) {
+                && window.sum().logLikelihoodRatio(oldTrials) > minLogLikelihood) {
             return Strength.LASTING;
         }
-        Point recent = window.latest(Series.LASTING).sum();
+        Point recent = window.latest(Series.MIN_SLICES).sum();
         boolean isPossible = recent.exceeds(tolerated)
-                && Math.max(recent.evidence(oldTrials), window.sum().evidence(oldTrials)) > threshold / 2;
+                && Math.max(recent.logLikelihoodRatio(oldTrials), window.sum().logLikelihoodRatio(oldTrials))
+                        > minLogLikelihood / 2;
         return isPossible ? Strength.POSSIBLE : Strength.NONE;
     }
 
-    private Series errors(List<String> some, boolean againstWorst) {
-        return Series.of(fresh, some, (signal, slice) -> failures(signal, slice.outcomes(), againstWorst));
+    private Series errors(List<String> names, boolean againstWorst) {
+        return Series.of(fresh, names, (signal, slice) -> failures(signal, slice.outcomes(), againstWorst));
     }
 
     private Point failures(String signal, Outcomes counts, boolean againstWorst) {
@@ -172,24 +183,25 @@ final class SignalGroup {
         double varied = againstWorst
                 ? before.variation().worstErrors() / 1000.0
                 : Math.min(0.5, before.variation().usualErrors() / 1000.0);
-        double lately =
-                before.minute().admitted() < Series.MANY ? 0 : before.minute().errorRate();
+        double lately = before.minute().admitted() < Series.RELIABLE_COUNT
+                ? 0
+                : before.minute().errorRate();
         double share = Math.max(before.latest().errorRate(), Math.max(varied, lately));
         return new Point((double) counts.failed(), (double) counts.admitted(), share * counts.admitted());
     }
 
-    private Difference moreErrors(List<String> some, Strength strength) {
+    private Difference moreErrors(List<String> names, Strength strength) {
         if (strength == Strength.NONE) {
             return Difference.NONE;
         }
-        List<String> failing = some.stream()
+        List<String> failing = names.stream()
                 .filter(one -> failures(one, fresh.since(one), false).exceeds(0))
                 .toList();
         return Difference.of(
                 strength,
-                "more errors in " + Difference.names(failing.isEmpty() ? some : failing),
-                old.beforeAll(some).latest(),
-                fresh.sinceAll(some));
+                "more errors in " + Difference.names(failing.isEmpty() ? names : failing),
+                old.beforeAll(names).latest(),
+                fresh.sinceAll(names));
     }
 
     private boolean isTimed(String signal) {
@@ -205,16 +217,18 @@ final class SignalGroup {
 
     private boolean isSlow(String signal, Slice slice) {
         return slack != null
-                && old.before(signal).variation().isSlow(slice, cold, Signals.isJob(signal) ? JOB_SLACK : slack);
+                && old.before(signal)
+                        .variation()
+                        .isSlow(slice, warmUpBuckets, Signals.isJob(signal) ? JOB_SLACK : slack);
     }
 
     /** Returns whether most of its work so far was slow. */
     boolean isMostlySlow(String signal) {
-        return isTimed(signal) && slowness(List.of(signal), false).sum().exceeds(MOSTLY);
+        return isTimed(signal) && slowness(List.of(signal), false).sum().exceeds(DECISIVE_MARGIN);
     }
 
-    private Series slowness(List<String> some, boolean againstWorst) {
-        return Series.of(fresh, some.stream().filter(this::isTimed).toList(), (signal, slice) -> {
+    private Series slowness(List<String> names, boolean againstWorst) {
+        return Series.of(fresh, names.stream().filter(this::isTimed).toList(), (signal, slice) -> {
             if (slice.outcomes().served() == 0) {
                 return Point.NONE;
             }
@@ -224,25 +238,25 @@ final class SignalGroup {
         });
     }
 
-    private Difference slower(List<String> some, Series slow) {
-        int oldSlices = some.stream()
+    private Difference slower(List<String> names, Series slow) {
+        int oldSlices = names.stream()
                 .mapToInt(one -> old.before(one).variation().slices())
-                .reduce(ASSUMED, Math::max);
-        Strength found = strength(slow.asVotes(), SLOW_MARGIN, oldSlices);
+                .reduce(MIN_OLD_TRIALS, Math::max);
+        Strength found = strength(slow.equallyWeighted(), SLOW_MARGIN, oldSlices);
         if (found == Strength.NONE) {
             return Difference.NONE;
         } else if (slow.size() >= Slice.WINDOW
-                && strength(slowness(some, true).asVotes(), MOSTLY, oldSlices) == Strength.LASTING) {
+                && strength(slowness(names, true).equallyWeighted(), DECISIVE_MARGIN, oldSlices) == Strength.LASTING) {
             found = Strength.CERTAIN;
         }
-        String worst = Collections.max(some, Comparator.comparingDouble(one -> slowness(List.of(one), false)
+        String worst = Collections.max(names, Comparator.comparingDouble(one -> slowness(List.of(one), false)
                 .sum()
-                .hits()));
+                .bad()));
         Variation before = old.before(worst).variation();
         Variation since = Variation.of(fresh.slices(worst), 0);
         return Difference.of(
                 found,
-                "slower than before" + (some.size() > 1 ? ", such as in " : " in ") + worst,
+                "slower than before" + (names.size() > 1 ? ", such as in " : " in ") + worst,
                 latencies(worst, before),
                 latencies(worst, since));
     }

@@ -18,7 +18,7 @@ final class SignalHistory {
     static final Duration MINUTE = Duration.ofMinutes(1);
 
     private static final int MOST_SLICES = 180;
-    /** Older slices are kept only as far as a rare signal needs them for {@link Series#MANY} outcomes. */
+    /** Older slices are kept only as far as a rare signal needs them for {@link Series#RELIABLE_COUNT} outcomes. */
     private static final Duration RECENT = Duration.ofHours(1);
 
     private final AtomicLongArray counts = new AtomicLongArray(4);
@@ -116,7 +116,7 @@ final class SignalHistory {
         slicesSinceMark = Math.min(Slice.WINDOW, slicesSinceMark + 1);
         while (past.size() > MOST_SLICES
                 || (now - past.getLast().endNanos > RECENT.toNanos()
-                        && kept - past.getLast().outcomes.admitted() >= Series.MANY)) {
+                        && kept - past.getLast().outcomes.admitted() >= Series.RELIABLE_COUNT)) {
             kept -= past.removeLast().outcomes.admitted();
         }
     }
@@ -168,7 +168,7 @@ final class SignalHistory {
                 .takeWhile(slice -> slice.outcomes.served() == 0)
                 .filter(slice -> slice.outcomes.failed() > 0)
                 .toList();
-        Outcomes latest = (broken.size() >= Series.LASTING ? broken.stream() : past.stream())
+        Outcomes latest = (broken.size() >= Series.MIN_SLICES ? broken.stream() : past.stream())
                 .map(Past::outcomes)
                 .reduce(Outcomes.NONE, Outcomes::plus);
         long pause = past.stream().mapToLong(Past::pauseNanos).reduce(now - succeededNanos, Math::max);

@@ -72,23 +72,27 @@ record Signals(
      * All requests together before the switch.
      *
      * @param failing whether the last one failed, so that the switch may have begun in an outage
-     * @param cold for each of the {@link EarlyLatencies}' stages, by how many buckets they were slower than later
+     * @param warmUpBuckets for each stage of {@link EarlyLatencies}, by how many buckets it was slower than the last
      * @param longestOutageMillis the longest time in which all of them failed
      * @param outageMillis unlike the rest, of the present: for how long all requests have been failing
      */
     record Service(
-            Variation variation, boolean failing, List<Integer> cold, long longestOutageMillis, long outageMillis) {
+            Variation variation,
+            boolean failing,
+            List<Integer> warmUpBuckets,
+            long longestOutageMillis,
+            long outageMillis) {
         static final Service NONE = new Service(Variation.UNKNOWN, false, List.of(), 0, 0);
 
         Service inOutage(long millis) {
-            return new Service(variation, failing, cold, longestOutageMillis, millis);
+            return new Service(variation, failing, warmUpBuckets, longestOutageMillis, millis);
         }
 
         Service plus(Service other) {
             return new Service(
                     variation.plus(other.variation),
                     failing || other.failing,
-                    cold.size() > other.cold.size() ? cold : other.cold,
+                    warmUpBuckets.size() > other.warmUpBuckets.size() ? warmUpBuckets : other.warmUpBuckets,
                     Math.max(longestOutageMillis, other.longestOutageMillis),
                     Math.max(outageMillis, other.outageMillis));
         }
@@ -182,7 +186,7 @@ record Signals(
                     .put("signals.failing", service.failing)
                     .put("signals.longestOutage", service.longestOutageMillis)
                     .put("signals.outage", service.outageMillis)
-                    .putAll("signals.cold", service.cold);
+                    .putAll("signals.cold", service.warmUpBuckets);
         }
         Set<String> names = new TreeSet<>(before.keySet());
         names.addAll(since.keySet());

@@ -67,13 +67,13 @@ record Variation(
     /**
      * Returns whether a slice is slower than usual. The median of a few requests can lie anywhere up to the tail.
      *
-     * @param cold number of buckets by which a process is slower because it is young
+     * @param warmUpBuckets number of buckets by which a process is slower because it is young
      */
-    boolean isSlow(Slice slice, int cold, Duration slack) {
+    boolean isSlow(Slice slice, int warmUpBuckets, Duration slack) {
         return slice.outcomes().served() < SEVERAL
-                ? exceeds(slice.median(), usualTail + cold, MEDIAN_FACTOR, slack)
-                : exceeds(slice.median(), usualMedian + cold, MEDIAN_FACTOR, slack)
-                        || exceeds(slice.tail(), usualTail + cold, TAIL_FACTOR, slack);
+                ? exceeds(slice.median(), usualTail + warmUpBuckets, MEDIAN_FACTOR, slack)
+                : exceeds(slice.median(), usualMedian + warmUpBuckets, MEDIAN_FACTOR, slack)
+                        || exceeds(slice.tail(), usualTail + warmUpBuckets, TAIL_FACTOR, slack);
     }
 
     private static boolean exceeds(int bucket, int limit, double factor, Duration slack) {
