@@ -56,7 +56,7 @@ import org.slf4j.Logger;
  * <p>The live colour is in one record of the configuration store, which is changed only by compare-and-set. So a switch
  * is atomic, even if processes fail during it. The leadership of each group follows the live colour by transfers in
  * which no request fails (R18), and returns to it after a failover. Each step of a switch is a change of the record.
- * Any instance can make it, so the switch continues if one fails. {@code docs/guides/blue-green.md} has the steps;
+ * Any instance can make it, so the switch continues if one fails. {@code docs/rules/blue-green.md} has the steps;
  * {@link HaNode#events} reports them as {@link dev.handover.event.HaEvent.ColourSwitch}.
  *
  * <p>Methods may be called from any thread, and none blocks but {@link #close}. Futures complete on a thread of this

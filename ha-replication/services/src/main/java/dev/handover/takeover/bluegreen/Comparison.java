@@ -16,7 +16,14 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Judges the new version from the reports: the whole service by the analysis, and then each signal. */
+/**
+ * Judges the new version from the reports of all instances. It keeps no state, so any instance can continue a switch.
+ *
+ * <p>It adds up the reports of each colour. The {@link SwitchAnalysis} then judges the totals, and {@link
+ * SignalAnalysis} each route, listener and job. The version passes only if both agree. Throughout the judge, {@code
+ * old} and {@code before} are the old version and its history; {@code fresh} and {@code since} are the new version and
+ * its work in the bake time.
+ */
 record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence) {
     /** Minimum number of requests to the old version for a comparison in the same period. */
     private static final long MIN_CONCURRENT_REQUESTS = 200;

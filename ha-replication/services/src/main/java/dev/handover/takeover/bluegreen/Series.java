@@ -8,8 +8,11 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * How often something bad has happened in each slice, beside what the old version leads to expect. Failures and slow
- * answers come together, so a difference counts only if it {@linkplain #lasts lasts}.
+ * The observed and the expected number of bad cases, such as failures, in each slice of the bake time.
+ *
+ * <p>A significance test assumes independent cases, but one short outage fails hundreds of requests together. So a
+ * difference must pass two tests: the {@linkplain Point#logLikelihoodRatio likelihood ratio} rules out chance, and
+ * {@link #lasts} rules out a single incident.
  *
  * @param points by the index of their slice
  */

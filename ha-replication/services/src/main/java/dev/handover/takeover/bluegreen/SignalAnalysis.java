@@ -17,8 +17,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the differences that {@link SignalGroup} and {@link MissingWork} find into a verdict. Beside an application's
- * own analysis, only refusals and the errors of single signals count.
+ * Decides whether the bake goes on, commits or rolls back, and words the result.
+ *
+ * <p>Each rule returns a {@link Difference}, and the strongest one decides. A certain difference fails the version at
+ * once. A weaker one leaves the verdict open, so that the bake collects more work. At the time-out, a lasting
+ * difference fails the version, and a merely possible one passes as inconclusive.
+ *
+ * <p>Beside an application's own analysis, only refusals and the errors of single signals count.
  */
 final class SignalAnalysis {
     private final Signals old;

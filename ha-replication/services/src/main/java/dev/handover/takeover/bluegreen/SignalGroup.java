@@ -11,8 +11,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the errors and latencies of all routes, all listeners or all jobs: each by itself, and all together. Every
- * slice is measured against the history of its own signal, so the mix of the signals does not matter.
+ * Compares the errors and latencies of all routes, all listeners or all jobs: each by itself, and all together.
+ *
+ * <p>The old version's history says how many failures or slow answers to expect in each slice of a signal. Expected
+ * and observed counts are added up afterwards, so the mix of the signals does not matter. An excess over the old
+ * version's <em>usual</em> slices prolongs the bake. One that also exceeds its <em>worst</em> slice cannot be ordinary
+ * trouble, and rolls back at once.
+ *
+ * <p>Every signal is one more chance of a false alarm. So the required evidence grows with their number, as in a
+ * Bonferroni correction.
  */
 final class SignalGroup {
     /** Accepted probability of a false alarm, however many signals there are. */
@@ -38,11 +45,13 @@ final class SignalGroup {
     /** Null if the application's own analysis judges latencies. */
     private final @Nullable Duration slack;
 
+    /** By how many latency buckets the old version was slower when it was as young as the new one is. */
     private final int warmUpBuckets;
+
     private final Series allErrors;
     private final Series allSlow;
     private final double minLogLikelihood;
-    /** False if the switch has begun in an outage. */
+    /** Whether the new version has had no success, although the old one worked until the switch. */
     private final boolean neverSucceeded;
 
     SignalGroup(Signals old, Signals fresh, Predicate<String> kind, SwitchAnalysis analysis) {

@@ -35,7 +35,7 @@ record Signals(
     static final Signals NONE = new Signals(Map.of(), 0, Map.of(), List.of(), 0, List.of(), Map.of(), null, Set.of());
     static final String LISTENER = "listener ";
     static final String JOB = "job ";
-    /** Runs are timed in a unit that is so much larger, so that the buckets reach two days. Bucket 0 is "not timed". */
+    /** The duration of a run is divided by this, so that the buckets reach two days. Bucket 0 is "not timed". */
     static final int JOB_SCALE = 1000;
     /** Requests that have reached no route, for example because a filter has answered. */
     static final String UNROUTED = "(no route)";
