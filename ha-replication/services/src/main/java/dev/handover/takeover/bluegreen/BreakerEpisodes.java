@@ -11,8 +11,8 @@ import java.util.TreeMap;
  * Measures for how long each circuit breaker of an instance has kept opening. Used on the loop.
  *
  * <p>A single look says little. A breaker is open during any short outage of a partner, and one that guards a broken
- * call is half-open now and then. So an <em>episode</em> begins when a breaker opens, and ends when it has not been open
- * for a while. Only a long episode rejects a version.
+ * call is half-open now and then. So an <em>episode</em> begins when a breaker opens, and ends when it has not been
+ * open for a while. Only a long episode rejects a version.
  */
 final class BreakerEpisodes {
     /** Time without an open state that ends an episode, or half of the bake time if that is shorter. */

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag(Tier.EXTENDED)
 class BakeTimeTest {
     @ParameterizedTest
-    @CsvSource({"12,1,0,0", "12,25,0,0", "60,1,0,0", "60,5,0,0", "300,1,0,0"})
+    @CsvSource({"12,1,3,92", "12,25,72,28", "60,1,54,46", "60,5,98,2", "300,1,100,0"})
     void shouldRollBackOrShowTheErrors(int requestsPerMinute, int bakeMinutes, int rolledBack, int shown) {
         int failed = 0;
         int named = 0;
