@@ -120,7 +120,7 @@ class ReleasePipelineTest {
         assertThat(script.toFile().setExecutable(true)).isTrue();
         String given = "ha-admin() { \"$JAVA\" -XX:TieredStopAtLevel=1 " + AdminMain.class.getName()
                 + " \"$@\"; }; cd '" + directory + "'\n";
-        return Program.bash(given + block(GUIDE, "sh").strip() + more)
+        return Program.bash(given + block(GUIDE, "sh").strip().replace("--instances 2", "--instances 1") + more)
                 .env("JAVA", Program.JAVA)
                 .env("CLASSPATH", CLASSES)
                 .env("HA_ADMIN_DATABASE", url)

@@ -54,6 +54,7 @@ class ManualFragmentsTest {
             new Reader("ReadmeStepsIT", "../README.md", "@RestController\nclass Stock"),
             new Reader("ColouredWorkTest", "guides/consumers.md", "@Configuration\nclass Polling"),
             new Reader("ReleasePipelineTest", "guides/blue-green-setup.md", "import "),
+            new Reader("BlueGreenPageIT", "guides/blue-green.md", "package "),
             new Reader("OutboxPageIT", "guides/outbox.md", "import "),
             new Reader("SharedStatePageIT", "guides/rate-limits.md", "import "),
             new Reader("SharedPageTest", "guides/rate-limits.md", "@Component\nclass RateLimitFilter"),
