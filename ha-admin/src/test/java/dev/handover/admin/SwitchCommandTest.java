@@ -3,6 +3,7 @@ package dev.handover.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import dev.handover.NodeId;
 import dev.handover.TestEnvironment;
 import dev.handover.TestThread;
 import dev.handover.Tier;
@@ -20,6 +21,7 @@ import dev.handover.takeover.bluegreen.TrafficMonitor;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -98,7 +100,9 @@ class SwitchCommandTest {
                 Await.until(
                         "the way back opens",
                         () -> Boolean.TRUE.equals(ask("orders", "--json").json().get("wayBackOpen")));
-                assertThat(ask("orders", "--back", "--wait").out()).contains("live: green");
+                assertThat(ask("orders", "--back").out())
+                        .contains("live: green")
+                        .doesNotContain("closed");
                 Await.until("green is live", green::isLive);
             }
             blue.close();
@@ -120,6 +124,9 @@ class SwitchCommandTest {
             assertThat(ask("order", "--deploy", "true").code()).isEqualTo(Admin.REFUSED);
             assertThat(ask("orders", "--deploy", "true", "--to", "blue").code()).isEqualTo(Admin.REFUSED);
             assertThat(ask("orders", "--deploy", "true", "--back").code()).isEqualTo(2);
+            assertThat(ask("orders", "--deploy", "true", "--instances", "0").err())
+                    .contains("at least 1");
+            assertThat(ask("orders", "--to", "green", "--instances", "2").err()).contains("needs --deploy");
             assertThat(ask("orders", "--deploy", "false").err()).contains("'false green' ended with 1");
 
             TestThread<Ran> slow = deployment();
@@ -131,6 +138,7 @@ class SwitchCommandTest {
                 assertThat(slow.get().err()).contains("b: it is not ready", "COMMITTED, green is live");
 
                 TestThread<Ran> settings = deployment();
+                TestEnvironment.current().sleep(Duration.ofMinutes(1).toNanos());
                 assertThat(green.isLive())
                         .as("the previous version still runs on blue")
                         .isTrue();
@@ -139,12 +147,94 @@ class SwitchCommandTest {
                 cluster.start("a");
                 try (BlueGreen again = deployed(cluster.node("a"), "blue", () -> true)) {
                     Ran ran = settings.get();
-                    assertThat(ran.err()).contains("a: it ran before", "BAKE, blue is live");
+                    assertThat(ran.err())
+                            .contains("a: it ran before; the script must replace every process", "BAKE, blue is live");
                     assertThat(ran.code()).isZero();
                     assertThat(again.status().wanted()).isEqualTo("blue");
                 }
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldWaitForTheWholeColourWithoutAdvice(boolean givesNumber) throws Exception {
+        try (AdminCluster cluster = withTwoBlueInstances()) {
+            TestThread<Ran> release = givesNumber ? deployment("--instances", "4") : deployment();
+            List<String> nodes = givesNumber ? List.of("c", "d", "e", "f") : List.of("c", "d");
+            for (String node : nodes) {
+                TestEnvironment.current().sleep(Duration.ofSeconds(15).toNanos());
+                assertThat(ask("orders").out()).doesNotContain("switch to green");
+                if (!node.equals("c")) {
+                    cluster.run(node, () -> HaNode.builder(NodeId.of(node))
+                            .voters(voters)
+                            .transport(TestNodes.transport())
+                            .dataDirectory(cluster.data(node)));
+                }
+                deployed(cluster.node(node), "green", () -> true);
+            }
+
+            Ran ran = release.get();
+            assertThat(ran.code()).as(ran.toString()).isZero();
+            assertThat(ran.err())
+                    .contains("green has 1 of " + nodes.size() + " instances ready (--instances", nodes + " in version")
+                    .doesNotContain("start one", "start more", "earlier releases", "warning");
+        }
+    }
+
+    @ParameterizedTest
+    @Tag(Tier.EXTENDED)
+    @ValueSource(booleans = {false, true})
+    void shouldTryTooFewInstancesAtTheTimeLimitOnlyWithoutANumber(boolean givesNumber) throws Exception {
+        try (AdminCluster cluster = withTwoBlueInstances()) {
+            TestThread<Ran> release = givesNumber ? deployment("--instances", "2") : deployment();
+            BlueGreen green = deployed(cluster.node("c"), "green", () -> true);
+            TestEnvironment.current().sleep(Duration.ofSeconds(580).toNanos());
+            assertThat(green.status().step()).isNull();
+
+            Ran ran = release.get();
+            assertThat(ran.code()).as(ran.toString()).isEqualTo(givesNumber ? 1 : 0);
+            assertThat(ran.err())
+                    .contains((givesNumber ? "within 10 min: " : "warning: after 10 min, ") + "green has 1 of 2");
+            assertThat(green.isLive()).isEqualTo(!givesNumber);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNameTheBreakerThatHasRejectedARelease(boolean hasName) throws Exception {
+        try (AdminCluster cluster = withTwoBlueInstances()) {
+            TestThread<Ran> release = deployment("--instances", "1");
+            AtomicBoolean isOpen = new AtomicBoolean();
+            BlueGreen green = BlueGreen.builder(cluster.node("c"), "orders")
+                    .colour("green")
+                    .version("2")
+                    .plans(to -> SwitchPlan.to(to).withBakeTime(Duration.ofSeconds(1)))
+                    .hooks(new BlueGreenHooks() {
+                        @Override
+                        public int openBreakers() {
+                            return isOpen.get() ? 1 : 0;
+                        }
+
+                        @Override
+                        public Set<String> openBreakerNames() {
+                            return isOpen.get() && hasName ? Set.of("stock: a=b, c") : Set.of();
+                        }
+                    })
+                    .start();
+            green.onStatus(status -> isOpen.set("green".equals(status.live())));
+
+            assertThat(release.get().out())
+                    .contains("ROLLED_BACK, circuit breaker " + (hasName ? "stock: a=b, c" : "#1") + " keeps opening");
+        }
+    }
+
+    private AdminCluster withTwoBlueInstances() throws Exception {
+        AdminCluster cluster = new AdminCluster(SimulatedTests.directory()).withStore(List.of("--voters", voters));
+        cluster.start("a", "b", "c");
+        deployed(cluster.node("a"), "blue", () -> true);
+        Await.until("blue is live", deployed(cluster.node("b"), "blue", () -> true)::isLive);
+        return cluster;
     }
 
     @ParameterizedTest

@@ -5,9 +5,11 @@ import dev.handover.takeover.bluegreen.Difference.Strength;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Finding;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Verdict;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -15,8 +17,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the differences that {@link SignalGroup} and {@link MissingWork} find into a verdict. Beside an application's
- * own analysis, only refusals and the errors of single signals count.
+ * Decides whether the bake goes on, commits or rolls back, and words the result.
+ *
+ * <p>Each rule returns a {@link Difference}, and the strongest one decides. A certain difference fails the version at
+ * once. A weaker one leaves the verdict open, so that the bake collects more work. At the time-out, a lasting
+ * difference fails the version, and a merely possible one passes as inconclusive.
+ *
+ * <p>Beside an application's own analysis, only refusals and the errors of single signals count.
  */
 final class SignalAnalysis {
     private final Signals old;
@@ -54,8 +61,10 @@ final class SignalAnalysis {
     /**
      * @param reported the time that the outcomes of the new version cover
      * @param isDelayed whether the old version has kept the new one from the work of a signal
+     * @param breakers what the circuit breakers show
      */
-    Finding judge(SwitchPlan plan, Duration baked, Duration reported, Predicate<String> isDelayed) {
+    Finding judge(
+            SwitchPlan plan, Duration baked, Duration reported, Predicate<String> isDelayed, Difference breakers) {
         boolean timedOut = baked.compareTo(plan.timeout(SwitchStep.BAKE)) >= 0;
         MissingWork missing = new MissingWork(old, fresh, reported, plan);
         Difference worst = missing.refusalsOfService(requests);
@@ -65,12 +74,14 @@ final class SignalAnalysis {
                     .or(Signals.isRequest(signal) ? missing.refusalsOf(signal) : Difference.NONE);
         }
         if (analysis instanceof DefaultAnalysis settings) {
-            worst = worst.or(routes.judgeTogether(reported))
+            worst = worst.or(breakers)
+                    .or(routes.judgeTogether(reported))
                     .or(listeners.judgeTogether(reported))
                     .or(silence(missing, settings.minRequests(), isDelayed));
         }
         if (worst.isAtLeast(timedOut ? Strength.LASTING : Strength.CERTAIN)) {
-            return new Finding(Verdict.FAIL, worst.toString());
+            boolean mayExplain = breakers.isAtLeast(Strength.POSSIBLE) && !worst.equals(breakers);
+            return new Finding(Verdict.FAIL, worst + (mayExplain ? "; " + breakers.what() : ""));
         }
         boolean isOpen = worst.isAtLeast(Strength.POSSIBLE);
         return new Finding(
@@ -90,7 +101,7 @@ final class SignalAnalysis {
         Outcomes before = old.beforeAll(traffic).latest();
         Outcomes since = fresh.sinceAll(traffic);
         boolean mayGetMore =
-                minRequests == null && since.admitted() < Series.MANY && before.served() >= Variation.SEVERAL;
+                minRequests == null && since.admitted() < Series.RELIABLE_COUNT && before.served() >= Variation.SEVERAL;
         return worst.or(Difference.of(mayGetMore ? Strength.POSSIBLE : Strength.NONE, "little traffic", before, since));
     }
 
@@ -103,7 +114,7 @@ final class SignalAnalysis {
                                 .map(Slice::index)
                                 .distinct()
                                 .count()
-                        >= Series.LASTING;
+                        >= Series.MIN_SLICES;
     }
 
     /** Returns the signals whose verdict is still open. */
@@ -120,20 +131,36 @@ final class SignalAnalysis {
     }
 
     private String summary(String doubt) {
-        Predicate<String> ran = one -> fresh.since(one).all() > 0;
+        Predicate<String> observed = one -> !fresh.unobserved().contains(one);
+        Predicate<String> ran = observed.and(one -> fresh.since(one).all() > 0);
         Predicate<String> known = old.before()::containsKey;
         return Stream.of(
                         doubt,
-                        named("compared", known.and(this::hasRunEnough)),
+                        newErrors(),
+                        named("compared", ran.and(known).and(this::hasRunEnough)),
+                        named("not judged, because rejected messages are not visible", observed.negate()),
                         named("too rare to compare", ran.and(known).and(one -> !hasRunEnough(one))),
                         named("without a baseline", ran.and(known.negate())),
-                        named("did not run", ran.negate()),
+                        named("did not run", observed.and(ran.negate())),
                         fresh.ignored().isEmpty() ? "" : "ignored: " + Difference.names(fresh.ignored()),
                         fresh.since().containsKey(Signals.OTHERS)
                                 ? "signals beyond the limit were not compared separately"
                                 : "")
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining("; "));
+    }
+
+    /** Names the signals that have failed more often than before, so that a person can judge what the rules cannot. */
+    private String newErrors() {
+        List<String> failing = new ArrayList<>();
+        new TreeMap<>(fresh.since()).forEach((signal, since) -> {
+            Outcomes before = old.before(signal).latest();
+            if (since.errorRate() > before.errorRate() && !fresh.ignores(signal)) {
+                failing.add(signal + " (" + since.failed() + " of " + since.admitted() + " failed, before "
+                        + before.failed() + " of " + before.admitted() + ")");
+            }
+        });
+        return failing.isEmpty() ? "" : "new errors, too few or too brief to decide: " + Difference.names(failing);
     }
 
     private String named(String what, Predicate<String> which) {

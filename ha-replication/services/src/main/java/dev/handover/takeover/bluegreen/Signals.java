@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param early latencies of the old process at each stage of its life
  * @param slices the latest slices of the new version
  * @param service null if an earlier release has reported, which has no slices
+ * @param unobserved listeners that can reject a message without the monitor seeing it
  */
 record Signals(
         Map<String, Baseline> before,
@@ -29,11 +30,12 @@ record Signals(
         long age,
         List<TrafficSample> early,
         Map<String, List<Slice>> slices,
-        @Nullable Service service) {
-    static final Signals NONE = new Signals(Map.of(), 0, Map.of(), List.of(), 0, List.of(), Map.of(), null);
+        @Nullable Service service,
+        Set<String> unobserved) {
+    static final Signals NONE = new Signals(Map.of(), 0, Map.of(), List.of(), 0, List.of(), Map.of(), null, Set.of());
     static final String LISTENER = "listener ";
     static final String JOB = "job ";
-    /** Runs are timed in a unit that is so much larger, so that the buckets reach two days. Bucket 0 is "not timed". */
+    /** The duration of a run is divided by this, so that the buckets reach two days. Bucket 0 is "not timed". */
     static final int JOB_SCALE = 1000;
     /** Requests that have reached no route, for example because a filter has answered. */
     static final String UNROUTED = "(no route)";
@@ -70,23 +72,27 @@ record Signals(
      * All requests together before the switch.
      *
      * @param failing whether the last one failed, so that the switch may have begun in an outage
-     * @param cold for each of the {@link EarlyLatencies}' stages, by how many buckets they were slower than later
+     * @param warmUpBuckets for each stage of {@link EarlyLatencies}, by how many buckets it was slower than the last
      * @param longestOutageMillis the longest time in which all of them failed
      * @param outageMillis unlike the rest, of the present: for how long all requests have been failing
      */
     record Service(
-            Variation variation, boolean failing, List<Integer> cold, long longestOutageMillis, long outageMillis) {
+            Variation variation,
+            boolean failing,
+            List<Integer> warmUpBuckets,
+            long longestOutageMillis,
+            long outageMillis) {
         static final Service NONE = new Service(Variation.UNKNOWN, false, List.of(), 0, 0);
 
         Service inOutage(long millis) {
-            return new Service(variation, failing, cold, longestOutageMillis, millis);
+            return new Service(variation, failing, warmUpBuckets, longestOutageMillis, millis);
         }
 
         Service plus(Service other) {
             return new Service(
                     variation.plus(other.variation),
                     failing || other.failing,
-                    cold.size() > other.cold.size() ? cold : other.cold,
+                    warmUpBuckets.size() > other.warmUpBuckets.size() ? warmUpBuckets : other.warmUpBuckets,
                     Math.max(longestOutageMillis, other.longestOutageMillis),
                     Math.max(outageMillis, other.outageMillis));
         }
@@ -155,6 +161,8 @@ record Signals(
         Map<String, List<Slice>> both = new TreeMap<>(slices);
         other.slices.forEach((signal, more) -> both.put(
                 signal, Stream.concat(slices(signal).stream(), more.stream()).toList()));
+        Set<String> allUnobserved = new TreeSet<>(unobserved);
+        allUnobserved.addAll(other.unobserved);
         return new Signals(
                 baselines,
                 Math.max(beforeMillis, other.beforeMillis),
@@ -163,7 +171,8 @@ record Signals(
                 Math.max(age, other.age),
                 age > other.age ? early : other.early,
                 both,
-                service == null ? other.service : service.plus(other.requests()));
+                service == null ? other.service : service.plus(other.requests()),
+                allUnobserved);
     }
 
     void encode(Fields into) {
@@ -177,7 +186,7 @@ record Signals(
                     .put("signals.failing", service.failing)
                     .put("signals.longestOutage", service.longestOutageMillis)
                     .put("signals.outage", service.outageMillis)
-                    .putAll("signals.cold", service.cold);
+                    .putAll("signals.cold", service.warmUpBuckets);
         }
         Set<String> names = new TreeSet<>(before.keySet());
         names.addAll(since.keySet());
@@ -186,6 +195,7 @@ record Signals(
             Baseline old = before(name);
             into.put("variation." + number, before.containsKey(name) ? old.variation.encode() : null);
             into.put("slices." + number, slices.containsKey(name) ? Slice.encode(slices(name)) : null);
+            into.put("unobserved." + number, unobserved.contains(name) ? "true" : null);
             into.put(
                     "signal." + number++,
                     String.join(
@@ -205,6 +215,7 @@ record Signals(
         Map<String, Baseline> before = new TreeMap<>();
         Map<String, Outcomes> since = new TreeMap<>();
         Map<String, List<Slice>> slices = new TreeMap<>();
+        Set<String> unobserved = new TreeSet<>();
         for (String number : from.keys("signal.")) {
             String[] parts = from.text("signal." + number).split("\\|", 5);
             if (parts.length != 5) {
@@ -219,6 +230,9 @@ record Signals(
                             Variation.decode(from.text("variation." + number, ""))));
             slices.put(parts[4], Slice.decode(from.text("slices." + number, "")));
             since.put(parts[4], Outcomes.decode(parts[3]));
+            if (from.has("unobserved." + number)) {
+                unobserved.add(parts[4]);
+            }
         }
         slices.values().removeIf(List::isEmpty);
         before.values().removeIf(Baseline.NONE::equals);
@@ -240,6 +254,7 @@ record Signals(
                                         .toList(),
                                 Long.parseLong(from.text("signals.longestOutage", "0")),
                                 Long.parseLong(from.text("signals.outage", "0")))
-                        : null);
+                        : null,
+                unobserved);
     }
 }
