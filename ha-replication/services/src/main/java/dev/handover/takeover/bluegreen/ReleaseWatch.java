@@ -177,7 +177,8 @@ final class ReleaseWatch {
                 });
         before.values().removeIf(Baseline.NONE::equals);
         declared.entrySet().removeIf(Signals::isUnusedRoute);
-        return new Signals(before, old.beforeMillis(), declared, List.of(), 0, List.of(), Map.of(), old.requests());
+        return new Signals(
+                before, old.beforeMillis(), declared, List.of(), 0, List.of(), Map.of(), old.requests(), Set.of());
     }
 
     /** The watch delivers the result. After a conflict or a failure, the next check tries again. */

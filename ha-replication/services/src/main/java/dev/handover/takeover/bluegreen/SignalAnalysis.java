@@ -120,14 +120,16 @@ final class SignalAnalysis {
     }
 
     private String summary(String doubt) {
-        Predicate<String> ran = one -> fresh.since(one).all() > 0;
+        Predicate<String> observed = one -> !fresh.unobserved().contains(one);
+        Predicate<String> ran = observed.and(one -> fresh.since(one).all() > 0);
         Predicate<String> known = old.before()::containsKey;
         return Stream.of(
                         doubt,
-                        named("compared", known.and(this::hasRunEnough)),
+                        named("compared", ran.and(known).and(this::hasRunEnough)),
+                        named("not judged, because rejected messages are not visible", observed.negate()),
                         named("too rare to compare", ran.and(known).and(one -> !hasRunEnough(one))),
                         named("without a baseline", ran.and(known.negate())),
-                        named("did not run", ran.negate()),
+                        named("did not run", observed.and(ran.negate())),
                         fresh.ignored().isEmpty() ? "" : "ignored: " + Difference.names(fresh.ignored()),
                         fresh.since().containsKey(Signals.OTHERS)
                                 ? "signals beyond the limit were not compared separately"

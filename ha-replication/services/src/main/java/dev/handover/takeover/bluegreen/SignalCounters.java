@@ -4,6 +4,7 @@ import dev.handover.takeover.bluegreen.Signals.Baseline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -60,7 +61,7 @@ final class SignalCounters {
         add(shortened(signal));
     }
 
-    private static String shortened(String signal) {
+    static String shortened(String signal) {
         return signal.length() <= LONGEST_NAME
                 ? signal
                 : signal.substring(0, LONGEST_NAME - 9) + "~" + Integer.toHexString(signal.hashCode());
@@ -115,7 +116,8 @@ final class SignalCounters {
                 .toList();
         Signals.Service service = new Signals.Service(
                 requests.baseline(now, active).variation(), outages.isFailing(), cold, outages.longestMillis(now), 0);
-        return new Signals(before, SignalHistory.MINUTE.toMillis(), Map.of(), List.of(), age, early, Map.of(), service);
+        return new Signals(
+                before, SignalHistory.MINUTE.toMillis(), Map.of(), List.of(), age, early, Map.of(), service, Set.of());
     }
 
     /** Compares two stages route by route, so that another mix of requests does not look like a warm-up. */

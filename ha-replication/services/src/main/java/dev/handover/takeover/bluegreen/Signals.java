@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param early latencies of the old process at each stage of its life
  * @param slices the latest slices of the new version
  * @param service null if an earlier release has reported, which has no slices
+ * @param unobserved listeners that can reject a message without the monitor seeing it
  */
 record Signals(
         Map<String, Baseline> before,
@@ -29,8 +30,9 @@ record Signals(
         long age,
         List<TrafficSample> early,
         Map<String, List<Slice>> slices,
-        @Nullable Service service) {
-    static final Signals NONE = new Signals(Map.of(), 0, Map.of(), List.of(), 0, List.of(), Map.of(), null);
+        @Nullable Service service,
+        Set<String> unobserved) {
+    static final Signals NONE = new Signals(Map.of(), 0, Map.of(), List.of(), 0, List.of(), Map.of(), null, Set.of());
     static final String LISTENER = "listener ";
     static final String JOB = "job ";
     /** Runs are timed in a unit that is so much larger, so that the buckets reach two days. Bucket 0 is "not timed". */
@@ -155,6 +157,8 @@ record Signals(
         Map<String, List<Slice>> both = new TreeMap<>(slices);
         other.slices.forEach((signal, more) -> both.put(
                 signal, Stream.concat(slices(signal).stream(), more.stream()).toList()));
+        Set<String> allUnobserved = new TreeSet<>(unobserved);
+        allUnobserved.addAll(other.unobserved);
         return new Signals(
                 baselines,
                 Math.max(beforeMillis, other.beforeMillis),
@@ -163,7 +167,8 @@ record Signals(
                 Math.max(age, other.age),
                 age > other.age ? early : other.early,
                 both,
-                service == null ? other.service : service.plus(other.requests()));
+                service == null ? other.service : service.plus(other.requests()),
+                allUnobserved);
     }
 
     void encode(Fields into) {
@@ -186,6 +191,7 @@ record Signals(
             Baseline old = before(name);
             into.put("variation." + number, before.containsKey(name) ? old.variation.encode() : null);
             into.put("slices." + number, slices.containsKey(name) ? Slice.encode(slices(name)) : null);
+            into.put("unobserved." + number, unobserved.contains(name) ? "true" : null);
             into.put(
                     "signal." + number++,
                     String.join(
@@ -205,6 +211,7 @@ record Signals(
         Map<String, Baseline> before = new TreeMap<>();
         Map<String, Outcomes> since = new TreeMap<>();
         Map<String, List<Slice>> slices = new TreeMap<>();
+        Set<String> unobserved = new TreeSet<>();
         for (String number : from.keys("signal.")) {
             String[] parts = from.text("signal." + number).split("\\|", 5);
             if (parts.length != 5) {
@@ -219,6 +226,9 @@ record Signals(
                             Variation.decode(from.text("variation." + number, ""))));
             slices.put(parts[4], Slice.decode(from.text("slices." + number, "")));
             since.put(parts[4], Outcomes.decode(parts[3]));
+            if (from.has("unobserved." + number)) {
+                unobserved.add(parts[4]);
+            }
         }
         slices.values().removeIf(List::isEmpty);
         before.values().removeIf(Baseline.NONE::equals);
@@ -240,6 +250,7 @@ record Signals(
                                         .toList(),
                                 Long.parseLong(from.text("signals.longestOutage", "0")),
                                 Long.parseLong(from.text("signals.outage", "0")))
-                        : null);
+                        : null,
+                unobserved);
     }
 }

@@ -4,6 +4,8 @@ import dev.handover.internal.Environment;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
@@ -35,6 +37,7 @@ public final class TrafficMonitor {
     private volatile Begun begun;
     private volatile SignalCounters signals;
     private final EarlyLatencies early = new EarlyLatencies();
+    private final Set<String> unobserved = ConcurrentHashMap.newKeySet();
     private volatile Consumer<String> runListener = job -> {};
 
     /** Creates a monitor with the monotonic clock of the node that it is used with. */
@@ -202,6 +205,15 @@ public final class TrafficMonitor {
         signals.declare(Signals.LISTENER + listener);
     }
 
+    /**
+     * Declares a listener whose recorded successes can include rejected messages, for example because it acknowledges
+     * them itself. The result of a switch names it as "not judged". Its recorded failures still count.
+     */
+    public void declareUnjudgedListener(String listener) {
+        declareListener(listener);
+        unobserved.add(SignalCounters.shortened(Signals.LISTENER + listener));
+    }
+
     private void count(String signal, long nanos, Outcomes.Kind kind) {
         long now = nanoTime.getAsLong();
         Begun marked = begun;
@@ -282,7 +294,8 @@ public final class TrafficMonitor {
                 early.age(),
                 baseline.early(),
                 baseline.before().isEmpty() ? signals.slices() : Map.of(),
-                baseline.requests().inOutage(signals.outageMillis()));
+                baseline.requests().inOutage(signals.outageMillis()),
+                Set.copyOf(unobserved));
     }
 
     /** Returns the completed requests that began after the last {@link #mark}, or all without one. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Finding;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Verdict;
+import java.util.List;
 import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +56,28 @@ class FailingListenerTest {
                 play(second -> second >= when && second < when + 5 ? 0 : 5, second -> second == when ? size : 0);
 
         assertThat(finding.verdict()).as(finding.reason()).isEqualTo(Verdict.PASS);
+    }
+
+    @Test
+    void shouldNotClaimToHaveComparedAListenerWhoseRejectionsAreNotVisible() {
+        played.fresh.declareUnjudgedListener("orders");
+
+        assertThat(play(second -> 5, second -> 0).reason())
+                .endsWith("; compared: GET /orders, listener mail;"
+                        + " not judged, because rejected messages are not visible: listener orders");
+
+        Fields report = Fields.ofFormat(1);
+        played.fresh.signalsSinceMark(Signals.NONE, List.of()).encode(report);
+        assertThat(Signals.NONE.plus(Signals.decode(report)).unobserved()).containsExactly("listener orders");
+    }
+
+    @Test
+    void shouldStillCountTheVisibleFailuresOfAnUnjudgedListener() {
+        played.fresh.declareUnjudgedListener("orders");
+
+        Finding finding = play(second -> second > 0 ? 0 : 5, second -> second > 0 ? 5 : 0);
+
+        assertThat(finding.verdict()).isEqualTo(Verdict.FAIL);
     }
 
     @Test
