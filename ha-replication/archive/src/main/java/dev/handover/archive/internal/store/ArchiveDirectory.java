@@ -68,7 +68,7 @@ public final class ArchiveDirectory {
         if (here.isEmpty() || !here.equals(known)) {
             comparing.lock();
             try {
-                compare(here, marking);
+                compare(marker(), marking); // another thread may have created the marker meanwhile
             } finally {
                 comparing.unlock();
             }
