@@ -64,30 +64,24 @@ final class ArchivedRecords {
                 folder.read(reason -> warnings.add("a backup of the records is left out: " + reason));
         owners = folder.owners();
         byte[] record = content(ClusterHistory.RECORD);
-        ClusterHistory own = record == null ? null : ClusterHistory.decode(record);
-        stored = own;
-        if (own != null && (content.times().containsKey(own.id()) || content.endsBefore(own))) {
-            backup = content.backups().stream()
-                    .filter(one ->
-                            own.includes(one.history().id()) || one.history().includes(own.id()))
-                    .findFirst()
-                    .orElse(null);
+        stored = record == null ? null : ClusterHistory.decode(record);
+        ArchiveOwnership ownership = new ArchiveOwnership(stored, content, owners);
+        if (ownership.hasPresentId() || ownership.endsWithPreviousId()) {
+            backup = ownership.ownBackup().orElse(null);
             return;
         }
         backup = Stream.of(chosen, known, archived)
-                .flatMap(lineages -> content.backups().stream()
-                        .filter(one -> lineages.stream().anyMatch(lineage -> isOwner(one, lineage))))
+                .flatMap(lineages -> ownership.ownerOf(lineages).stream())
                 .findFirst()
                 .orElse(content.backups().size() == 1 ? content.backups().get(0) : null);
         ClusterHistory other = backup == null ? null : backup.history();
-        boolean isUnrelated = !known.isEmpty()
-                && !archived.isEmpty()
-                && Stream.concat(archived.stream(), owners.keySet().stream())
-                        .noneMatch(one -> known.stream().anyMatch(lineage -> Succession.isRelated(one, lineage)));
+        boolean hasState = !known.isEmpty() && !archived.isEmpty();
+        boolean sharesHistory = Stream.concat(archived.stream(), owners.keySet().stream())
+                .anyMatch(one -> known.stream().anyMatch(lineage -> Succession.isRelated(one, lineage)));
         boolean hasOtherName = other != null
                 && store instanceof DatabaseStore database
                 && !other.name().equals(database.cluster());
-        isCopy = own != null && !content.times().isEmpty() || isUnrelated || hasOtherName;
+        isCopy = ownership.withoutCommonId(sharesHistory, hasState, hasOtherName) == ArchiveOrigin.Kind.COPY;
         if (isCopy && archived.stream().noneMatch(chosen::contains)) {
             throw refusal(other, archived);
         }

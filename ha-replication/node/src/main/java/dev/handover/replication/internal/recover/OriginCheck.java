@@ -10,10 +10,8 @@ import dev.handover.replication.internal.recover.ArchiveOrigin.Kind;
 import dev.handover.replication.internal.recover.RefusalException.Offer;
 import dev.handover.replication.recovery.CommittedPosition;
 import java.io.IOException;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -36,6 +34,7 @@ final class OriginCheck {
     private final @Nullable ClusterHistory stored;
     private final ClusterFolder.Content content;
     private final Map<UUID, Set<UUID>> owners;
+    private final ArchiveOwnership ownership;
 
     private OriginCheck(RestoreSources sources, RestoreRequest request, Consumer<String> remarks) throws IOException {
         this.sources = sources;
@@ -44,6 +43,7 @@ final class OriginCheck {
         ClusterFolder folder = sources.folder();
         content = folder.read(reason -> remarks.accept("Warning: a backup of the records is left out: " + reason));
         owners = folder.owners();
+        ownership = new ArchiveOwnership(stored, content, owners);
     }
 
     static ArchiveOrigin run(RestoreSources sources, RestoreRequest request, Consumer<String> remarks)
@@ -54,22 +54,19 @@ final class OriginCheck {
     }
 
     private ArchiveOrigin find() throws IOException {
-        if (stored != null && (content.times().containsKey(stored.id()) || isJustRecovered(stored))) {
-            return own(content.backups().stream()
-                    .filter(backup -> isSameLine(stored, backup.history()))
-                    .findFirst()
-                    .orElse(null));
+        if (ownership.hasPresentId() || stored != null && isJustRecovered(stored)) {
+            return own(ownership.ownBackup().orElse(null));
         }
-        Set<UUID> shared = stored == null || content.times().isEmpty() ? sharedLineages() : Set.of();
-        if (!shared.isEmpty()) { // an earlier release has written the database or the archive
-            return own(ownerOf(shared, content.backups()).orElse(null));
-        }
-        boolean hasState = stored != null || hasState();
-        ClusterBackup backup = chosen();
+        Set<UUID> shared = ownership.bothHaveIds() ? Set.of() : sharedLineages();
+        boolean hasState = stored != null || !shared.isEmpty() || hasState();
+        ClusterBackup backup =
+                shared.isEmpty() ? chosen() : ownership.ownerOf(shared).orElse(null);
         ClusterHistory history = backup == null ? null : backup.history();
-        String name = sources.store.cluster();
-        if (!hasState && (history == null ? !isUnknownName() : history.name().equals(name))) {
-            return new ArchiveOrigin(Kind.LOST, history, backup, owners);
+        boolean hasOtherName =
+                history == null ? !hasState && isUnknownName() : !history.name().equals(sources.store.cluster());
+        Kind kind = ownership.withoutCommonId(!shared.isEmpty(), hasState, hasOtherName);
+        if (kind != Kind.COPY) {
+            return kind == Kind.OWN ? own(backup) : new ArchiveOrigin(kind, history, backup, owners);
         }
         boolean isNamed = hasState && !sources.wanted.lineages().isEmpty();
         if ((request.isCopy() || isNamed) && !(hasState && request.onlyLost())) {
@@ -81,18 +78,9 @@ final class OriginCheck {
     /** Returns whether the tool has given the cluster its id, and the cluster before has not continued elsewhere. */
     private boolean isJustRecovered(ClusterHistory history) throws IOException {
         List<RestoreEntry> restores = history.restores();
-        return content.endsBefore(history)
+        return ownership.endsWithPreviousId()
                 && !restores.isEmpty()
                 && (sources.archivedGroups().isEmpty() || sources.isUnused(restores.get(restores.size() - 1)));
-    }
-
-    /** A later id counts if the database is from an old dump. */
-    private boolean isSameLine(ClusterHistory history, ClusterHistory archived) {
-        Instant last = content.times().get(history.id());
-        return last == null
-                ? history.includes(archived.id())
-                : archived.id().equals(history.id())
-                        || archived.includes(history.id()) && !last.isAfter(archived.founded());
     }
 
     private ArchiveOrigin own(@Nullable ClusterBackup backup) {
@@ -157,20 +145,9 @@ final class OriginCheck {
         return !request.clusters().isEmpty() && !request.clusters().contains(sources.store.cluster());
     }
 
-    private Optional<ClusterBackup> ownerOf(Collection<UUID> lineages, List<ClusterBackup> backups) {
-        Set<UUID> ids = new HashSet<>();
-        lineages.forEach(lineage -> ids.addAll(owners.getOrDefault(lineage, Set.of())));
-        return backups.stream()
-                .filter(backup -> ids.contains(backup.history().id()))
-                .findFirst()
-                .or(() -> backups.stream()
-                        .filter(backup -> ids.stream().anyMatch(backup.history()::includes))
-                        .findFirst());
-    }
-
     /** Returns the backup of the archive's last cluster. Refuses if several have archived there at the same time. */
     private @Nullable ClusterBackup chosen() throws IOException {
-        Optional<ClusterBackup> named = ownerOf(sources.wanted.lineages(), content.backups());
+        Optional<ClusterBackup> named = ownership.ownerOf(sources.wanted.lineages());
         if (named.isPresent() || content.backups().isEmpty()) {
             return named.orElse(null);
         }
