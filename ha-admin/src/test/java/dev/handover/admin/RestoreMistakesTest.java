@@ -16,9 +16,13 @@ import dev.handover.ops.OpsModel;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.storage.StorageOptions;
 import dev.handover.shared.SharedState;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -121,11 +125,16 @@ class RestoreMistakesTest {
                     () -> Ran.command("", "job", "pause", "billing", "--database", url)
                                     .code()
                             == 0);
-            Await.get(node.records().compareAndSet("last", -1, new byte[1]));
-            ClusterFolder folder = new ClusterFolder(ArchiveStores.open(place(archive)), ArchiveKeys.of(KEY));
-            Await.until("the records are archived", () -> folder.read(warning -> {}).backups().stream()
-                    .anyMatch(backup -> backup.records().containsKey("last")));
+            awaitUpload(node, archive);
         }
+    }
+
+    private void awaitUpload(HaNode node, String archive) throws Exception {
+        String last = "last-" + UUID.randomUUID();
+        Await.get(node.records().compareAndSet(last, -1, new byte[1]));
+        ClusterFolder folder = new ClusterFolder(ArchiveStores.open(place(archive)), ArchiveKeys.of(KEY));
+        Await.until("the records are archived", () -> folder.read(warning -> {}).backups().stream()
+                .anyMatch(backup -> backup.records().containsKey(last)));
     }
 
     private Ran recover(String archive, String url, String cluster) throws Exception {
@@ -150,17 +159,54 @@ class RestoreMistakesTest {
     }
 
     @Test
+    @Tag(Tier.EXTENDED)
+    void shouldRecoverTheRecordsThatInstancesOnAnOldDumpHaveReplaced() throws Exception {
+        String url = newDatabase();
+        String dump = "'" + directory.resolve("dump.sql") + "'";
+        try (Connection connection = DriverManager.getConnection(url);
+                Statement sql = connection.createStatement()) {
+            runUntilUpload(url);
+            sql.execute("SCRIPT DROP TO " + dump);
+            runJob(url, "production");
+            List<Path> beforeTheStart = copies();
+            sql.execute("RUNSCRIPT FROM " + dump);
+            runUntilUpload(url);
+            assertThat(jobs(url)).doesNotContain("paused");
+
+            assertThat(copies()).containsAll(beforeTheStart).hasSizeGreaterThan(beforeTheStart.size());
+            for (Path copy : copies()) {
+                if (!beforeTheStart.contains(copy)) {
+                    Files.move(copy, directory.resolve(copy.getFileName()));
+                }
+            }
+            sql.execute("RUNSCRIPT FROM " + dump);
+        }
+        assertThat(recover("production", url, "shop").err()).contains("come from the backup");
+        assertThat(jobs(url)).contains("paused");
+    }
+
+    private void runUntilUpload(String url) throws Exception {
+        try (HaNode node = startJob(url, "production", new AtomicInteger())) {
+            awaitUpload(node, "production");
+        }
+    }
+
+    /** Returns the copies of production's records, the newest first. */
+    private List<Path> copies() throws IOException {
+        try (Stream<Path> files = Files.walk(directory.resolve("production/_cluster/records"))) {
+            return files.filter(Files::isRegularFile)
+                    .sorted(Comparator.reverseOrder())
+                    .toList();
+        }
+    }
+
+    @Test
     void shouldReportADamagedOrMissingCopyOfTheRecords() throws Exception {
         run(newDatabase(), "production", "3");
         String verify = "archive verify --store " + place("production");
         assertThat(admin(verify).code()).isEqualTo(Admin.OK);
         Path folder = directory.resolve("production/_cluster");
-        List<Path> copies;
-        try (Stream<Path> files = Files.walk(folder.resolve("records"))) {
-            copies = files.filter(Files::isRegularFile)
-                    .sorted(Comparator.reverseOrder())
-                    .toList();
-        }
+        List<Path> copies = copies();
 
         byte[] content = Files.readAllBytes(copies.get(0));
         content[content.length / 2] ^= 1;

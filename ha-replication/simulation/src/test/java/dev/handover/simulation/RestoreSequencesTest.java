@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** D10: each command gives exactly the state that was asked for, or changes nothing. */
 @Tag(Tier.SLOW)
@@ -219,6 +220,28 @@ class RestoreSequencesTest {
                             .answer(BackupNotes.read(night.shop.node.records()))
                             .since())
                     .isBefore(first);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepTheOldestTimeThroughACrash(boolean hasNewGroup) {
+        try (RestoreNight night = new RestoreNight(1)) {
+            night.write();
+            Instant first = night.mark();
+            night.shop.answer(night.shop.log("orders").snapshot());
+            night.simulator.sleep(Duration.ofSeconds(15));
+            night.stop(true);
+            if (hasNewGroup) {
+                night.shop.groups.add("returns");
+            }
+            night.shop.start();
+
+            for (int second = 0; second < 20; second++) {
+                BackupNotes notes = night.shop.answer(BackupNotes.read(night.shop.node.records()));
+                assertThat(notes.since()).as("after %d s", second).isBefore(first);
+                night.simulator.sleep(Duration.ofSeconds(1));
+            }
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.handover.archive.internal.cluster;
 
-import dev.handover.GroupId;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Range;
@@ -9,8 +8,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.UUID;
-import java.util.function.Predicate;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the oldest time from which on all states of a cluster can be restored. */
@@ -37,24 +35,20 @@ public final class BackupPeriod {
     /**
      * Follows a group's histories back for as long as they connect. Blocks.
      *
-     * @return null if nothing can be restored from the present history
+     * @param histories the newest first; each has a state that can be restored
      */
-    public static @Nullable Start start(ArchiveStore store, GroupId group, UUID present, Predicate<UUID> isOwn)
-            throws IOException {
+    static Optional<Start> start(ArchiveStore store, List<ArchiveHistory> histories) throws IOException {
         Range oldest = null;
-        for (ArchiveHistory history : ArchiveHistory.list(store, group)) {
-            if (oldest == null ? history.lineage().equals(present) : isOwn.test(history.lineage())) {
-                history.beginsAt(history.findBeginning(store));
-                List<Range> ranges = history.ranges();
-                Range last = ranges.isEmpty() ? null : ranges.get(ranges.size() - 1);
-                if (oldest == null && last == null) {
-                    return null;
-                } else if (last != null && (oldest == null || leadsTo(last, oldest))) {
-                    oldest = last;
-                }
+        for (ArchiveHistory history : histories) {
+            history.beginsAt(history.findBeginning(store));
+            List<Range> ranges = history.ranges();
+            Range last = ranges.get(ranges.size() - 1);
+            if (oldest == null || leadsTo(last, oldest)) {
+                oldest = last;
             }
         }
-        return oldest == null ? null : new Start(Instant.ofEpochMilli(oldest.fromMillis()), oldest.from() == 0);
+        return Optional.ofNullable(oldest)
+                .map(one -> new Start(Instant.ofEpochMilli(one.fromMillis()), one.from() == 0));
     }
 
     private static boolean leadsTo(Range earlier, Range later) {

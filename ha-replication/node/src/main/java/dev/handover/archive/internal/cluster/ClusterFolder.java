@@ -12,6 +12,7 @@ import dev.handover.archive.DamagedObjectException;
 import dev.handover.archive.internal.database.ReplacedStates;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
+import dev.handover.archive.internal.format.ArchiveName;
 import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.archive.internal.format.ObjectWriter;
@@ -23,6 +24,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -90,15 +92,16 @@ public final class ClusterFolder {
         return !ArchiveHistory.list(folder, RECORDS).isEmpty();
     }
 
-    /** Stores a backup, and deletes all earlier ones of its cluster but one. The first is stored twice. */
-    public void store(ClusterBackup backup, Environment environment, NodeId node) throws IOException {
-        if (storeNext(backup, environment, node) == 1) {
-            storeNext(backup, environment, node);
-        }
-    }
-
-    /** Returns the number of the stored backup. */
-    private long storeNext(ClusterBackup backup, Environment environment, NodeId node) throws IOException {
+    /**
+     * Stores a backup. The first of a cluster is stored twice, and the last two are always kept.
+     *
+     * <p>A process deletes its own earlier copies at once. Those of other processes stay for the retention after they
+     * were replaced, because this process may have started on an old dump of the store.
+     *
+     * @param own the copies that this process has stored; is updated
+     */
+    void store(ClusterBackup backup, Environment environment, NodeId node, Duration retention, Set<ArchiveName> own)
+            throws IOException {
         UUID cluster = backup.history().id();
         List<Stored> earlier = newestFirst(ArchiveHistory.list(folder, RECORDS, cluster));
         byte[] content = backup.encode();
@@ -115,12 +118,19 @@ public final class ClusterFolder {
                 millis,
                 content.length,
                 (int) checksum.getValue());
-        new ObjectWriter(environment, folder, keys, RECORDS, cluster, node)
-                .snapshot(info, null, new ByteArrayInputStream(content));
-        for (Stored old : earlier.subList(Math.min(1, earlier.size()), earlier.size())) {
-            folder.delete(old.name().toString());
+        ObjectWriter writer = new ObjectWriter(environment, folder, keys, RECORDS, cluster, node);
+        own.add(writer.snapshot(info, null, new ByteArrayInputStream(content)).name());
+        for (int i = 1; i < earlier.size(); i++) {
+            ArchiveName old = earlier.get(i).name();
+            long replacedMillis = earlier.get(i - 1).name().timeMillis();
+            if (own.contains(old) || millis - replacedMillis > retention.toMillis()) {
+                folder.delete(old.toString());
+                own.remove(old);
+            }
         }
-        return number;
+        if (number == 1) {
+            store(backup, environment, node, retention, own);
+        }
     }
 
     /**
@@ -129,14 +139,7 @@ public final class ClusterFolder {
      * @param times when each cluster has stored its last one
      * @param backups those that can be read, without the ones of clusters that another one continues
      */
-    public record Content(Map<UUID, Instant> times, List<ClusterBackup> backups) {
-        /** Returns whether the cluster's previous id has archived here, and has not continued elsewhere. */
-        public boolean endsBefore(ClusterHistory history) {
-            List<UUID> former = history.former();
-            Instant last = former.isEmpty() ? null : times.get(former.get(former.size() - 1));
-            return last != null && !last.isAfter(history.founded());
-        }
-    }
+    public record Content(Map<UUID, Instant> times, List<ClusterBackup> backups) {}
 
     /**
      * Reads the last backups, the newest first.
@@ -163,7 +166,7 @@ public final class ClusterFolder {
     }
 
     private List<ClusterBackup> firstReadable(List<Stored> objects, Consumer<String> warnings) throws IOException {
-        for (Stored object : objects) {
+        for (Stored object : objects.subList(0, Math.min(2, objects.size()))) { // the others can be weeks old
             String name = object.name().toString();
             try (ObjectReader in = new ObjectReader(object.name(), folder.get(name), keys)) {
                 String key = in.header().keyId();
@@ -196,7 +199,8 @@ public final class ClusterFolder {
         cluster.owners().values().forEach(ids::addAll);
         for (UUID id : ids) { // a cluster has two backups before its first mark
             List<Stored> left = newestFirst(ArchiveHistory.list(cluster.folder, RECORDS, id));
-            if (left.size() < 2) {
+            if (left.size() < 2
+                    || left.get(0).name().first() > left.get(1).name().first() + 1) {
                 problems.add(new Problem(
                         Finding.MISSING,
                         FOLDER + RECORDS + "/" + id,

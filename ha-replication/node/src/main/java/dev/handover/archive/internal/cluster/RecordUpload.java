@@ -2,9 +2,11 @@ package dev.handover.archive.internal.cluster;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.archive.ArchiveKeys;
+import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.internal.cluster.ClusterBackup.Value;
+import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.format.ArchiveName;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
@@ -48,14 +50,18 @@ public final class RecordUpload {
     private final String clusterName;
     private final boolean isDisposable;
     private final Environment environment;
-    private final ArchiveKeys keys;
+    private final ArchiveSettings settings;
     private final NodeId node;
     private final Set<List<UUID>> marked = new HashSet<>();
+    private final Set<ArchiveName> ownCopies = new HashSet<>();
     private SortedMap<String, Known> known = new TreeMap<>();
     private Set<String> lastNames = Set.of();
     private boolean isStored;
     private boolean isIdentified;
-    private long nextPeriodNanos;
+    private long lastPeriodNanos;
+    /** The histories that were all archived when the period was last noted. */
+    private Map<GroupId, UUID> notedHistories = Map.of();
+
     private volatile CompletableFuture<?> awaited = CompletableFuture.completedFuture(true);
     private volatile boolean isCancelled;
 
@@ -63,16 +69,16 @@ public final class RecordUpload {
             Environment environment,
             ConfigurationStore store,
             String cluster,
-            ArchiveKeys keys,
+            ArchiveSettings settings,
             NodeId node,
             boolean isDisposable) {
         this.store = store;
-        this.keys = keys;
+        this.settings = settings;
         this.node = node;
         this.environment = environment;
         this.isDisposable = isDisposable;
         clusterName = store instanceof DatabaseStore database ? database.cluster() : cluster;
-        nextPeriodNanos = environment.nanoTime();
+        lastPeriodNanos = environment.nanoTime() - PERIOD_NANOS;
     }
 
     /**
@@ -82,7 +88,7 @@ public final class RecordUpload {
      * @param isLast whether the node stops. It then stores one in any case
      */
     public void run(ArchiveStore archive, SortedMap<GroupId, UUID> histories, boolean isLast) throws IOException {
-        ClusterFolder folder = new ClusterFolder(archive, keys);
+        ClusterFolder folder = new ClusterFolder(archive, settings.keys());
         if (!isIdentified || !known.containsKey(ClusterHistory.RECORD)) {
             identify(folder, !histories.isEmpty() && (isDisposable || !isIdentified));
             isIdentified = true;
@@ -90,7 +96,7 @@ public final class RecordUpload {
         ClusterBackup backup = backup(store instanceof DatabaseStore database ? readChanged(database) : readAll());
         UUID cluster = backup.history().id();
         if (!isStored || isLast) {
-            folder.store(backup, environment, node);
+            folder.store(backup, environment, node, settings.retention(), ownCopies);
             isStored = true;
         }
         for (UUID lineage : histories.isEmpty() ? List.of(cluster) : histories.values()) {
@@ -99,8 +105,10 @@ public final class RecordUpload {
                 marked.add(List.of(cluster, lineage));
             }
         }
-        if (!isLast && isDisposable && !histories.isEmpty() && environment.nanoTime() - nextPeriodNanos >= 0) {
-            nextPeriodNanos = environment.nanoTime() + PERIOD_SOON_NANOS;
+        long pause = histories.equals(notedHistories) ? PERIOD_NANOS : PERIOD_SOON_NANOS;
+        if (!isLast && isDisposable && !histories.isEmpty() && environment.nanoTime() - lastPeriodNanos >= pause) {
+            lastPeriodNanos = environment.nanoTime();
+            notedHistories = Map.of();
             notePeriod(archive, folder.owners(), backup.history(), histories);
         }
     }
@@ -225,21 +233,24 @@ public final class RecordUpload {
             ArchiveStore archive, Map<UUID, Set<UUID>> owners, ClusterHistory cluster, Map<GroupId, UUID> histories)
             throws IOException {
         List<BackupPeriod.Start> starts = new ArrayList<>();
-        for (Map.Entry<GroupId, UUID> present : histories.entrySet()) {
-            BackupPeriod.Start start = BackupPeriod.start(
-                    archive,
-                    present.getKey(),
-                    present.getValue(),
-                    lineage -> !cluster.disowns(owners.getOrDefault(lineage, Set.of())));
-            if (start != null) {
-                starts.add(start);
-            }
+        boolean isKnown = true;
+        for (GroupId group : answer(store.groups())) { // also those that still wait for a leader
+            UUID present = histories.get(group);
+            List<ArchiveHistory> own = ArchiveHistory.list(archive, group).stream()
+                    .filter(one -> !cluster.disowns(owners.getOrDefault(one.lineage(), Set.of())))
+                    .filter(one -> !one.ranges().isEmpty())
+                    .toList();
+            // Until a new history is archived, as after a crash, the earlier ones give the period.
+            int index = present == null
+                    ? 0
+                    : own.stream().map(ArchiveHistory::lineage).toList().indexOf(present);
+            isKnown &= index >= 0;
+            BackupPeriod.start(archive, own.subList(Math.max(0, index), own.size()))
+                    .ifPresent(starts::add);
         }
-        boolean isKnown = starts.size() == histories.size();
-        answer(BackupNotes.change(
-                store.records(), notes -> notes.withSince(isKnown ? BackupPeriod.since(starts) : null)));
+        answer(BackupNotes.change(store.records(), notes -> notes.withSince(BackupPeriod.since(starts))));
         if (isKnown) {
-            nextPeriodNanos = environment.nanoTime() + PERIOD_NANOS;
+            notedHistories = histories;
         }
     }
 

@@ -57,7 +57,7 @@ public final class ArchiveExtension implements NodeExtension {
         archiver = new Archiver(node.self(), directory, settings, node.events()::publish);
         records = settings.equals(node.options().persistence().outside())
                         && (!node.options().isDisposable() || node.configurationStore() instanceof DatabaseStore)
-                ? new ClusterArchiver(node, archiver, settings.keys())
+                ? new ClusterArchiver(node, archiver, settings)
                 : null;
     }
 

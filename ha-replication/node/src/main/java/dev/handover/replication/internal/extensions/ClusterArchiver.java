@@ -3,7 +3,7 @@ package dev.handover.replication.internal.extensions;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.Registration;
-import dev.handover.archive.ArchiveKeys;
+import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.Archiver;
 import dev.handover.archive.internal.cluster.RecordUpload;
 import dev.handover.internal.Environment;
@@ -50,7 +50,7 @@ final class ClusterArchiver {
     private boolean isStopping;
     private int failures;
 
-    ClusterArchiver(NodeRuntime node, Archiver archiver, ArchiveKeys keys) {
+    ClusterArchiver(NodeRuntime node, Archiver archiver, ArchiveSettings settings) {
         this.node = node;
         this.archiver = archiver;
         environment = node.environment();
@@ -58,7 +58,7 @@ final class ClusterArchiver {
                 environment,
                 node.configurationStore(),
                 node.options().cluster(),
-                keys,
+                settings,
                 node.self(),
                 node.options().isDisposable());
     }
