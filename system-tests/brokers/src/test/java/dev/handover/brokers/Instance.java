@@ -81,6 +81,11 @@ final class Instance implements LeadershipSource {
         return List.of(byFailure.getOrDefault(false, 0L), byFailure.getOrDefault(true, 0L));
     }
 
+    boolean isUnjudged() {
+        return mockingDetails(traffic).getInvocations().stream()
+                .anyMatch(call -> call.getMethod().getName().equals("declareUnjudgedListener"));
+    }
+
     void awaitCounted(long succeeded, long failed) {
         Await.value("the messages are counted", this::counted, List.of(succeeded, failed)::equals);
     }

@@ -21,6 +21,7 @@ import jakarta.jms.ExceptionListener;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageListener;
+import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -268,5 +269,20 @@ class JmsTest extends BrokerContract {
                 .withPropertyValues("spring.activemq.broker-url=tcp://127.0.0.1:" + FreePort.next())
                 .run(context -> Await.until("it is overdue", () -> overdue(context)
                         .containsKey("listener Prices.changed cannot connect to its destination")));
+    }
+
+    static class RollingBack {
+        @JmsListener(destination = "${queue}")
+        public void on(String message, Session session) throws JMSException {
+            session.rollback();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {RollingBack.class, Prices.class})
+    void shouldNotJudgeAListenerThatGetsItsSession(Class<?> listener) {
+        a.coloured(broker, queue).withBean(listener).run(context -> assertThat(context)
+                .hasNotFailed());
+        assertThat(a.isUnjudged()).isEqualTo(listener == RollingBack.class);
     }
 }

@@ -102,6 +102,10 @@ class KafkaSideBySideTest {
                 new Kind("handlers by exception", Plain.class, 2, Delegating.class),
                 new Kind("commit of each record", Plain.class, 1).with(LISTENER + "ack-mode=record"),
                 new Kind("manual commits", Manual.class, 1).with(LISTENER + "ack-mode=manual_immediate"),
+                new Kind("observed manual commits", Manual.class, 1)
+                        .with(LISTENER + "ack-mode=manual", LISTENER + "observation-enabled=true"),
+                new Kind("manual commits behind a filter", Manual.class, 0, Filter.class)
+                        .with(LISTENER + "ack-mode=manual", LISTENER + "observation-enabled=true"),
                 new Kind("a class of handlers", ByType.class, 1),
                 new Kind("assigned partitions", Assigned.class, 1),
                 new Kind("the listener's error handler", Forgiving.class, 0, Forgive.class),

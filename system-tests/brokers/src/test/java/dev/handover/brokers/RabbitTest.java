@@ -2,14 +2,18 @@ package dev.handover.brokers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.rabbitmq.client.Channel;
 import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.spring.LeaderOnly;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.amqp.AmqpRejectAndDontRequeueException;
 import org.springframework.amqp.rabbit.annotation.Exchange;
 import org.springframework.amqp.rabbit.annotation.Queue;
 import org.springframework.amqp.rabbit.annotation.QueueBinding;
@@ -20,11 +24,13 @@ import org.springframework.amqp.rabbit.core.RabbitTemplate;
 import org.springframework.amqp.rabbit.listener.AbstractMessageListenerContainer;
 import org.springframework.amqp.rabbit.listener.RabbitListenerEndpointRegistry;
 import org.springframework.amqp.rabbit.listener.SimpleMessageListenerContainer;
+import org.springframework.amqp.support.AmqpHeaders;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
+import org.springframework.messaging.handler.annotation.Header;
 
 @Tag(Tier.BROKERS)
 class RabbitTest extends BrokerContract {
@@ -152,5 +158,52 @@ class RabbitTest extends BrokerContract {
                     a.awaitHandled("1");
                     Await.until("it consumes", () -> overdue(context).isEmpty());
                 });
+    }
+
+    record Manual(Instance instance) {
+        @RabbitListener(queues = "${queue}", ackMode = "MANUAL")
+        public void on(String message, Channel channel, @Header(AmqpHeaders.DELIVERY_TAG) long tag) throws IOException {
+            switch (message) {
+                case "ack", "ack all" -> channel.basicAck(tag, message.endsWith("all"));
+                case "nack", "nack all" -> channel.basicNack(tag, message.endsWith("all"), false);
+                case "reject" -> channel.basicReject(tag, false);
+                default -> instance.handle(message);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"simple", "direct"})
+    void shouldCountWhatAListenerAcknowledgesItself(String type) {
+        send("ack", "1", "nack", "reject", "ack all", "2", "nack all");
+        a.isLive = true;
+        a.coloured(broker, queue)
+                .withBean(Manual.class)
+                .withPropertyValues("spring.rabbitmq.listener.type=" + type)
+                .run(context -> {
+                    a.awaitCounted(3, 4);
+                    assertThat(a.isUnjudged()).isFalse();
+
+                    send("never acknowledged");
+                    Await.until("it is not judged", a::isUnjudged);
+                });
+    }
+
+    static class Futures {
+        @RabbitListener(queues = "${queue}")
+        public CompletableFuture<Void> on(String message) {
+            return CompletableFuture.runAsync(() -> {
+                if (message.equals("bad")) {
+                    throw new AmqpRejectAndDontRequeueException("a column is missing");
+                }
+            });
+        }
+    }
+
+    @Test
+    void shouldCountAFailedFuture() {
+        send("1", "bad");
+        a.isLive = true;
+        a.coloured(broker, queue).withBean(Futures.class).run(context -> a.awaitCounted(1, 1));
     }
 }

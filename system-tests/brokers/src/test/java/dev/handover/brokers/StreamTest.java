@@ -161,12 +161,46 @@ class StreamTest {
     }
 
     @Test
+    void shouldNotJudgeAFunctionThatAcknowledgesItself() {
+        broker.create(queue);
+        broker.send(queue, "1");
+        a.isLive = true;
+        application(a)
+                .withPropertyValues("spring.cloud.stream.kafka.bindings.orders-in-0.consumer.ack-mode=manual")
+                .run(context -> a.awaitHandled("1"));
+        assertThat(a.isUnjudged()).isTrue();
+    }
+
+    @Test
     @ExtendWith(OutputCaptureExtension.class)
-    void shouldWarnOfABindingThatStartsAtTheLatestOffset(CapturedOutput output) {
+    void shouldKeepTheMessagesOfABindingThatOverridesTheLatestOffset(CapturedOutput output) {
         broker.create(queue);
         application(a)
-                .withPropertyValues("spring.cloud.stream.kafka.bindings.orders-in-0.consumer.start-offset=latest")
-                .run(context -> a.awaitLooks(2));
+                .withPropertyValues(
+                        "spring.kafka.consumer.auto-offset-reset=latest",
+                        "spring.cloud.stream.kafka.bindings.orders-in-0.consumer.start-offset=earliest")
+                .run(context -> {
+                    a.awaitLooks(2);
+                    broker.send(queue, "held");
+                    a.setLive(true);
+                    a.awaitHandled("held");
+                });
+        assertThat(output.getAll()).doesNotContain("can miss messages");
+        assertThat(a.isUnjudged()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "spring.cloud.stream.kafka.bindings.orders-in-0.consumer.start-offset",
+                "spring.cloud.stream.kafka.bindings.orders-in-0.consumer.configuration.auto.offset.reset",
+                "spring.cloud.stream.kafka.binder.consumer-properties.auto.offset.reset",
+                "spring.kafka.consumer.auto-offset-reset"
+            })
+    @ExtendWith(OutputCaptureExtension.class)
+    void shouldWarnOfABindingThatStartsAtTheLatestOffset(String setting, CapturedOutput output) {
+        broker.create(queue);
+        application(a).withPropertyValues(setting + "=latest").run(context -> a.awaitLooks(2));
         assertThat(output.getAll()).contains("The listener orders-in-0 can miss messages");
     }
 }

@@ -17,6 +17,9 @@ import org.springframework.messaging.support.InterceptableChannel;
 /** Reports what becomes of the messages of a binding. Its channel converts each and calls the function. */
 final class ChannelOutcomes implements ChannelInterceptor {
     private static final ThreadLocal<Deque<Call>> CALLS = ThreadLocal.withInitial(ArrayDeque::new);
+    /** The headers through which a function can reject its message. */
+    private static final List<String> MANUAL_ACKNOWLEDGEMENT =
+            List.of("kafka_acknowledgment", "amqp_channel", "acknowledgmentCallback");
 
     private record Call(Deliveries.Id id, long beganNanos, boolean outerScope) {}
 
@@ -40,6 +43,9 @@ final class ChannelOutcomes implements ChannelInterceptor {
 
     @Override
     public Message<?> preSend(Message<?> message, MessageChannel channel) {
+        if (MANUAL_ACKNOWLEDGEMENT.stream().anyMatch(message.getHeaders()::containsKey)) {
+            deliveries.mayHideRejections();
+        }
         CALLS.get().push(new Call(id(message), System.nanoTime(), MessageScope.set(true)));
         return message;
     }

@@ -50,7 +50,7 @@ public final class Consumers implements SmartInitializingSingleton, SmartLifecyc
     private final Map<Key, ContainerGate> gates = new ConcurrentHashMap<>();
     private final List<Listener> exempted = new CopyOnWriteArrayList<>();
     private final ListenerHealth health = new ListenerHealth(gates.values());
-    private final StreamBindings bindings = new StreamBindings();
+    private final StreamBindings bindings;
     private Registration shown = () -> {};
     private volatile boolean running;
     private boolean hasStarted;
@@ -58,6 +58,7 @@ public final class Consumers implements SmartInitializingSingleton, SmartLifecyc
     public Consumers(ConfigurableListableBeanFactory beans, Environment environment, InstanceColour colour) {
         this.beans = beans;
         this.colour = colour;
+        bindings = new StreamBindings(environment);
         Binder settings = Binder.get(environment);
         exempt = settings.bind(Listener.EXEMPT, Bindable.setOf(String.class)).orElseGet(Set::of);
         limit = settings.bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
@@ -127,7 +128,13 @@ public final class Consumers implements SmartInitializingSingleton, SmartLifecyc
     private Deliveries counted(Listener listener) {
         String name = listener.name();
         colour.declareListener(name);
-        return new Deliveries((nanos, failed) -> colour.recordMessage(name, nanos, failed), System::nanoTime);
+        if (listener.canRejectUnobserved()) {
+            colour.declareUnjudgedListener(name);
+        }
+        return new Deliveries(
+                (nanos, failed) -> colour.recordMessage(name, nanos, failed),
+                () -> colour.declareUnjudgedListener(name),
+                System::nanoTime);
     }
 
     private ContainerGate addGate(

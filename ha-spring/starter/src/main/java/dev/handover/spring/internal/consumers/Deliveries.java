@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Deliveries {
     /** Counts nothing. */
-    static final Deliveries NONE = new Deliveries((nanos, failed) -> {}, () -> 0);
+    static final Deliveries NONE = new Deliveries((nanos, failed) -> {}, () -> {}, () -> 0);
 
     /** How long an outcome can still change. */
     static final Duration SETTLING = Duration.ofSeconds(3);
@@ -49,6 +49,7 @@ final class Deliveries {
         long successesBefore;
         long durationNanos;
         boolean isAccepted;
+        boolean lacksAcknowledgement;
         boolean isCounted;
 
         Open(Id id) {
@@ -61,17 +62,24 @@ final class Deliveries {
     }
 
     private final Counter counter;
+    private final Runnable declareUnjudged;
     private final LongSupplier nanoTime;
     private final Map<Object, Open> open = new LinkedHashMap<>();
     private long successes;
 
-    Deliveries(Counter counter, LongSupplier nanoTime) {
+    Deliveries(Counter counter, Runnable declareUnjudged, LongSupplier nanoTime) {
+        this.declareUnjudged = declareUnjudged;
         this.counter = counter;
         this.nanoTime = nanoTime;
     }
 
     boolean counts() {
         return this != NONE;
+    }
+
+    /** Notes that the successes may include rejected messages. The result of a switch then says "not judged". */
+    void mayHideRejections() {
+        declareUnjudged.run();
     }
 
     void succeeded(Id id, long nanos) {
@@ -95,6 +103,19 @@ final class Deliveries {
         Open message = attempt(id);
         message.isAccepted = true;
         message.durationNanos = nanos;
+    }
+
+    /** Notes a call that has returned before the listener has acknowledged or rejected its message. */
+    synchronized void unacknowledged(Id id, long nanos) {
+        accepted(id, nanos);
+        attempt(id).lacksAcknowledgement = true;
+    }
+
+    synchronized void acknowledged(Id id) {
+        Open known = open.get(id.message());
+        if (known != null && known.is(id)) {
+            known.lacksAcknowledgement = false;
+        }
     }
 
     /** Notes a failure that follows an accepted call. Any other failure is known already. */
@@ -145,6 +166,9 @@ final class Deliveries {
     private void count(Open message) {
         if (message.isAccepted) {
             successes++;
+            if (message.lacksAcknowledgement) {
+                mayHideRejections();
+            }
         }
         if (!message.isCounted) {
             message.isCounted = true;

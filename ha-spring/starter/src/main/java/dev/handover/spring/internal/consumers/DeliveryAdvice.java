@@ -4,6 +4,7 @@ import dev.handover.spring.internal.methods.MessageScope;
 import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.function.Function;
+import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +14,13 @@ import org.springframework.aop.framework.ProxyFactory;
  * Surrounds each call of a listener, including the conversion of the message, for containers without a hook for that.
  *
  * @param identity recognizes one of the library's messages
+ * @param acknowledgements returns one for each message of a call; none if the container acknowledges them
  */
-record DeliveryAdvice(Deliveries deliveries, Function<Object, Deliveries.Id> identity) implements MethodInterceptor {
+record DeliveryAdvice(
+        Deliveries deliveries,
+        Function<Object, Deliveries.Id> identity,
+        Function<MethodInvocation, List<Acknowledgement>> acknowledgements)
+        implements MethodInterceptor {
     @Override
     public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
         if (!invocation.getMethod().getName().startsWith("onMessage")
@@ -26,12 +32,17 @@ record DeliveryAdvice(Deliveries deliveries, Function<Object, Deliveries.Id> ide
         List<?> batch = data instanceof List<?> several ? several : List.of(data);
         List<Deliveries.Id> messages =
                 deliveries.counts() ? batch.stream().map(identity).toList() : List.of();
+        List<Acknowledgement> manual = acknowledgements.apply(invocation);
         long beganNanos = System.nanoTime();
         boolean outer = MessageScope.set(true);
         try {
             Object result = invocation.proceed();
             long nanos = System.nanoTime() - beganNanos;
-            messages.forEach(id -> deliveries.succeeded(id, nanos / messages.size()));
+            for (int i = 0; i < messages.size(); i++) {
+                if (manual.isEmpty() || manual.get(i).returned(nanos / messages.size())) {
+                    deliveries.succeeded(messages.get(i), nanos / messages.size());
+                }
+            }
             return result;
         } catch (Throwable e) {
             messages.forEach(deliveries::failed);
@@ -50,5 +61,12 @@ record DeliveryAdvice(Deliveries deliveries, Function<Object, Deliveries.Id> ide
                 && !Modifier.isFinal(type.getModifiers()));
         proxy.addAdvice(this);
         return proxy.getProxy(type.getClassLoader());
+    }
+
+    /** Returns a proxy with the target's interfaces. It also passes on methods that later versions of them add. */
+    static Object proxy(Object target, Advice... advices) {
+        ProxyFactory proxy = new ProxyFactory(target);
+        List.of(advices).forEach(proxy::addAdvice);
+        return proxy.getProxy(target.getClass().getClassLoader());
     }
 }

@@ -4,6 +4,7 @@ import dev.handover.logging.Loggers;
 import dev.handover.spring.internal.fields.SpringField;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
+import jakarta.jms.Session;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -54,9 +55,12 @@ final class JmsBroker implements Broker {
 
     @Override
     public void watch(SmartLifecycle container, Deliveries deliveries) {
-        DeliveryAdvice advice = new DeliveryAdvice(deliveries, JmsBroker::id);
-        ((AbstractMessageListenerContainer) container)
-                .setupMessageListener(advice.around(Objects.requireNonNull(listenerOf(container))));
+        AbstractMessageListenerContainer target = (AbstractMessageListenerContainer) container;
+        if (!target.isSessionTransacted() && target.getSessionAcknowledgeMode() > Session.DUPS_OK_ACKNOWLEDGE) {
+            deliveries.mayHideRejections(); // in a provider's own mode, Spring does not acknowledge
+        }
+        DeliveryAdvice advice = new DeliveryAdvice(deliveries, JmsBroker::id, call -> List.of());
+        target.setupMessageListener(advice.around(Objects.requireNonNull(listenerOf(container))));
     }
 
     private static Deliveries.Id id(Object message) {

@@ -71,7 +71,8 @@ final class KafkaBroker implements Broker {
             KafkaOutcomes.watch(KafkaHooks.of(usual), deliveries);
             return;
         }
-        DeliveryAdvice advice = new DeliveryAdvice(deliveries, KafkaOutcomes::id); // share groups have no hooks
+        // Share groups have no hooks.
+        DeliveryAdvice advice = new DeliveryAdvice(deliveries, KafkaOutcomes::id, call -> List.of());
         ContainerProperties properties = properties(container);
         Advice[] chain = properties.getAdviceChain();
         if (chain.length > 0) { // a new listener would get the chain a second time

@@ -1,9 +1,11 @@
 package dev.handover.spring.internal.consumers;
 
 import dev.handover.spring.internal.fields.SpringField;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
-import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.support.DelegatingIntroductionInterceptor;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.kafka.listener.AbstractMessageListenerContainer;
@@ -12,7 +14,9 @@ import org.springframework.kafka.listener.BatchInterceptor;
 import org.springframework.kafka.listener.CommonErrorHandler;
 import org.springframework.kafka.listener.CompositeBatchInterceptor;
 import org.springframework.kafka.listener.CompositeRecordInterceptor;
+import org.springframework.kafka.listener.ContainerProperties;
 import org.springframework.kafka.listener.DefaultErrorHandler;
+import org.springframework.kafka.listener.DelegatingMessageListener;
 import org.springframework.kafka.listener.RecordInterceptor;
 
 /** Adds hooks to a Kafka container, and keeps those of the application. */
@@ -53,21 +57,27 @@ record KafkaHooks(AbstractMessageListenerContainer<Object, Object> container) {
     void aroundErrorHandler(MethodInterceptor advice) {
         CommonErrorHandler handler = container.getCommonErrorHandler();
         if (handler != null || !isTransactional()) {
-            container.setCommonErrorHandler(
-                    (CommonErrorHandler) proxy(handler == null ? new DefaultErrorHandler() : handler, advice));
+            container.setCommonErrorHandler((CommonErrorHandler)
+                    DeliveryAdvice.proxy(handler == null ? new DefaultErrorHandler() : handler, advice));
         }
     }
 
     void aroundAfterRollback(MethodInterceptor advice) {
-        container.setAfterRollbackProcessor(
-                (AfterRollbackProcessor<Object, Object>) proxy(container.getAfterRollbackProcessor(), advice));
+        container.setAfterRollbackProcessor((AfterRollbackProcessor<Object, Object>)
+                DeliveryAdvice.proxy(container.getAfterRollbackProcessor(), advice));
     }
 
-    /** A proxy also passes on the default methods that later versions of the interfaces add. */
-    private static Object proxy(Object target, MethodInterceptor advice) {
-        ProxyFactory proxy = new ProxyFactory(target);
-        proxy.addAdvice(advice);
-        return proxy.getProxy(target.getClass().getClassLoader());
+    /** Surrounds the listener. The container must still find it as the delegate, or it observes each record twice. */
+    void aroundListener(MethodInterceptor advice) {
+        ContainerProperties properties = container.getContainerProperties();
+        Object listener = Objects.requireNonNull(properties.getMessageListener());
+        if (properties.getAdviceChain().length > 0) { // a new listener would get the chain a second time
+            ((Advised) listener).addAdvice(0, advice);
+        } else {
+            DelegatingMessageListener<Object> delegating = () -> listener;
+            properties.setMessageListener(
+                    DeliveryAdvice.proxy(listener, new DelegatingIntroductionInterceptor(delegating), advice));
+        }
     }
 
     /** Asks by name, because the second property is marked for removal. */

@@ -1,8 +1,11 @@
 package dev.handover.spring.internal.consumers;
 
+import dev.handover.spring.internal.consumers.Acknowledgement.Answer;
 import dev.handover.spring.internal.methods.MessageScope;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.aopalliance.intercept.MethodInvocation;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -10,14 +13,19 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.common.errors.RecordDeserializationException;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.AfterReturningAdvice;
 import org.springframework.kafka.listener.BatchInterceptor;
 import org.springframework.kafka.listener.BatchListenerFailedException;
+import org.springframework.kafka.listener.ContainerProperties;
+import org.springframework.kafka.listener.DelegatingMessageListener;
 import org.springframework.kafka.listener.RecordInterceptor;
 import org.springframework.kafka.listener.adapter.AsyncRepliesAware;
+import org.springframework.kafka.support.Acknowledgment;
 
 /**
  * Reports what becomes of the records of a Kafka container. The interceptors see each attempt, also at a record that
  * cannot be deserialized. The error handling sees failed polls, futures and commits, and which records are given up.
+ * Only the {@code Acknowledgment} of a listener shows a {@code nack}.
  */
 final class KafkaOutcomes implements RecordInterceptor<Object, Object>, BatchInterceptor<Object, Object> {
     /** Headers of an {@code ErrorHandlingDeserializer}. The class of their constants differs between versions. */
@@ -26,6 +34,8 @@ final class KafkaOutcomes implements RecordInterceptor<Object, Object>, BatchInt
     private static final String BAD_VALUE = "springDeserializerExceptionValue";
     private static final int DEEPEST_CAUSE = 20;
     private static final ThreadLocal<@Nullable Long> BEGAN_NANOS = new ThreadLocal<>();
+    /** The acknowledgements of the present call; empty if the container acknowledges. */
+    private static final ThreadLocal<Map<Deliveries.Id, Acknowledgement>> MANUAL = ThreadLocal.withInitial(Map::of);
 
     private record Position(String topic, int partition, long offset) {}
 
@@ -38,17 +48,52 @@ final class KafkaOutcomes implements RecordInterceptor<Object, Object>, BatchInt
     }
 
     static void watch(KafkaHooks hooks, Deliveries deliveries) {
-        boolean isAsync =
-                hooks.container().getContainerProperties().getMessageListener() instanceof AsyncRepliesAware listener
-                        && listener.isAsyncReplies();
+        ContainerProperties properties = hooks.container().getContainerProperties();
+        boolean isAsync = isAsync(properties.getMessageListener());
         KafkaOutcomes outcomes = new KafkaOutcomes(deliveries, isAsync || hooks.isTransactional());
         hooks.addFirst(outcomes);
         if (deliveries.counts()) {
             hooks.aroundErrorHandler(outcomes::handleError);
+            if (!isAsync && properties.getAckMode().name().startsWith("MANUAL")) { // Spring acknowledges for a future
+                hooks.aroundListener(outcomes::watchAcknowledgment);
+            }
             if (hooks.isTransactional()) {
                 hooks.aroundAfterRollback(outcomes::rolledBack);
             }
         }
+    }
+
+    private static boolean isAsync(@Nullable Object listener) {
+        return (listener instanceof AsyncRepliesAware aware && aware.isAsyncReplies())
+                || (listener instanceof DelegatingMessageListener<?> outer && isAsync(outer.getDelegate()));
+    }
+
+    private @Nullable Object watchAcknowledgment(MethodInvocation call) throws Throwable {
+        @Nullable Object[] arguments = call.getArguments();
+        if (arguments.length > 1 && arguments[1] instanceof Acknowledgment original) {
+            Object data = Objects.requireNonNull(arguments[0]);
+            Map<Deliveries.Id, Acknowledgement> batch = new LinkedHashMap<>();
+            for (Object record : data instanceof Iterable<?> several ? several : List.of(data)) {
+                batch.put(id(record), new Acknowledgement(deliveries, id(record)));
+            }
+            MANUAL.set(batch);
+            arguments[1] = DeliveryAdvice.proxy(original, answering(List.copyOf(batch.values())));
+        }
+        return call.proceed();
+    }
+
+    /** In a batch, {@code acknowledge} can name the last handled record, and {@code nack} names the failed one. */
+    private static AfterReturningAdvice answering(List<Acknowledgement> batch) {
+        return (result, method, arguments, target) -> {
+            int index = arguments.length > 0 && arguments[0] instanceof Integer named ? named : batch.size() - 1;
+            for (int i = 0; i < batch.size(); i++) {
+                if (method.getName().equals("nack")) {
+                    batch.get(i).answer(i < index ? Answer.ACCEPTED : i == index ? Answer.REJECTED : Answer.POSTPONED);
+                } else if (method.getName().equals("acknowledge") && i <= index) {
+                    batch.get(i).answer(Answer.ACCEPTED);
+                }
+            }
+        };
     }
 
     static Deliveries.Id id(Object record) {
@@ -74,6 +119,7 @@ final class KafkaOutcomes implements RecordInterceptor<Object, Object>, BatchInt
 
     private static void begin() {
         MessageScope.set(true);
+        MANUAL.remove();
         BEGAN_NANOS.set(System.nanoTime());
     }
 
@@ -103,10 +149,13 @@ final class KafkaOutcomes implements RecordInterceptor<Object, Object>, BatchInt
     }
 
     private void returned(ConsumerRecord<?, ?> record, long nanos) {
+        Acknowledgement manual = MANUAL.get().get(id(record));
         if ((record.value() == null && record.headers().lastHeader(BAD_VALUE) != null)
                 || (record.key() == null && record.headers().lastHeader(BAD_KEY) != null)) { // only in a batch
             deliveries.failed(id(record));
             deliveries.givenUp(id(record));
+        } else if (manual != null && !manual.returned(nanos)) {
+            return;
         } else if (canFailLater) {
             deliveries.accepted(id(record), nanos);
         } else {
@@ -125,6 +174,7 @@ final class KafkaOutcomes implements RecordInterceptor<Object, Object>, BatchInt
     public void failure(
             ConsumerRecords<Object, Object> records, Exception exception, Consumer<Object, Object> consumer) {
         long nanos = end();
+        MANUAL.remove(); // the error handler commits the records before the failed one
         List<ConsumerRecord<?, ?>> all = new ArrayList<>();
         records.forEach(all::add);
         List<Deliveries.Id> ids = all.stream().map(KafkaOutcomes::id).toList();

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
@@ -26,6 +27,10 @@ record Listener(String id, List<Method> methods) {
 
     /** Spring numbers listeners without an id. Retry topics add a suffix. */
     private static final Pattern GENERATED = Pattern.compile("org\\.springframework\\..*#\\d+(.*)");
+
+    /** A session gets no proxy, because applications cast it to their provider's class. */
+    private static final List<String> UNOBSERVED_TYPES =
+            List.of("jakarta.jms.Session", "org.springframework.kafka.support.ShareAcknowledgment");
 
     static Listener ofMethod(String id, @Nullable Object bean, @Nullable Method method) {
         return new Listener(
@@ -57,6 +62,13 @@ record Listener(String id, List<Method> methods) {
         }
         Method first = methods.get(0);
         return (methods.size() == 1 ? label(first) : first.getDeclaringClass().getSimpleName()) + generated.group(1);
+    }
+
+    /** Returns whether a method gets an object that can reject a message, and whose calls Handover does not see. */
+    boolean canRejectUnobserved() {
+        return methods.stream()
+                .flatMap(method -> Stream.of(method.getParameterTypes()))
+                .anyMatch(type -> UNOBSERVED_TYPES.contains(type.getName()));
     }
 
     /** Returns the name of the leadership that the container follows; null if there is none, or no single one. */

@@ -70,13 +70,16 @@ final class RabbitBroker implements Broker {
 
     @Override
     public void watch(SmartLifecycle container, Deliveries deliveries) {
-        DeliveryAdvice advice = new DeliveryAdvice(deliveries, data -> id((Message) data));
-        ((AbstractMessageListenerContainer) container)
-                .setMessageListener((MessageListener) advice.around(Objects.requireNonNull(listenerOf(container))));
+        AbstractMessageListenerContainer target = (AbstractMessageListenerContainer) container;
+        RabbitAcknowledgements manual = new RabbitAcknowledgements();
+        boolean isManual = deliveries.counts() && target.getAcknowledgeMode().isManual();
+        DeliveryAdvice advice = new DeliveryAdvice(
+                deliveries, data -> id((Message) data), call -> isManual ? manual.expect(call, deliveries) : List.of());
+        target.setMessageListener((MessageListener) advice.around(Objects.requireNonNull(listenerOf(container))));
     }
 
     /** A message need not have an id, and each delivery has a tag of its own. */
-    private static Deliveries.Id id(Message message) {
+    static Deliveries.Id id(Message message) {
         MessageProperties properties = message.getMessageProperties();
         boolean isRepeated = Boolean.TRUE.equals(properties.getRedelivered())
                 || properties.getHeaders().containsKey("x-death");

@@ -2,6 +2,8 @@ package dev.handover.spring.internal.consumers;
 
 import java.lang.reflect.Method;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -9,6 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -21,6 +24,13 @@ final class StreamBinding implements SmartLifecycle {
     static final String CREATED = "org.springframework.cloud.stream.binder.BindingCreatedEvent";
     private static final String BINDING = "org.springframework.cloud.stream.binder.Binding";
     private static final Fault UNBOUND = Fault.error("is not bound to its destination", null);
+    /** In the binder's order of precedence. */
+    private static final List<String> OFFSET_RESETS = List.of(
+            "spring.cloud.stream.kafka.binder.consumer-properties.auto.offset.reset",
+            "spring.cloud.stream.kafka.binder.configuration.auto.offset.reset",
+            "spring.kafka.consumer.properties.auto.offset.reset",
+            "spring.kafka.consumer.auto-offset-reset",
+            "spring.kafka.properties.auto.offset.reset");
 
     private final Object properties;
     private final boolean autoStartup;
@@ -90,11 +100,23 @@ final class StreamBinding implements SmartLifecycle {
     }
 
     /** Returns whether a new group of the binder for Kafka would skip what was sent before its start. */
-    boolean startsAtLatest() {
+    boolean startsAtLatest(Environment environment) {
         return bindings.stream()
                 .flatMap(binding -> Stream.ofNullable(ask(binding, "getExtension")))
                 .filter(extension -> ClassUtils.hasMethod(extension.getClass(), "getStartOffset"))
-                .anyMatch(extension -> "latest".equals(String.valueOf(call(extension, "getStartOffset"))));
+                .anyMatch(extension -> "latest".equalsIgnoreCase(startOffset(extension, environment)));
+    }
+
+    /** The settings of a binding override those of the binder and of Spring Boot. */
+    private static String startOffset(Object extension, Environment environment) {
+        Map<?, ?> own = (Map<?, ?>) Objects.requireNonNull(call(extension, "getConfiguration"));
+        return Stream.concat(
+                        Stream.of(call(extension, "getStartOffset"), own.get("auto.offset.reset")),
+                        OFFSET_RESETS.stream().map(environment::getProperty))
+                .filter(Objects::nonNull)
+                .map(value -> value.toString().strip())
+                .findFirst()
+                .orElse("earliest");
     }
 
     @Nullable

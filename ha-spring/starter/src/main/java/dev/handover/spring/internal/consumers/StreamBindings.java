@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.env.Environment;
 
 /** The inputs of Spring Cloud Stream on an instance with a colour, by name. Any thread. */
 final class StreamBindings {
@@ -15,6 +16,11 @@ final class StreamBindings {
 
     private final Map<String, Input> inputs = new ConcurrentHashMap<>();
     private final Set<String> unheld = ConcurrentHashMap.newKeySet();
+    private final Environment environment;
+
+    StreamBindings(Environment environment) {
+        this.environment = environment;
+    }
 
     /** Returns whether the input can be held, and remembers its name otherwise. */
     boolean admit(Object service, Object input, String name) {
@@ -37,7 +43,9 @@ final class StreamBindings {
             @Override
             @Nullable
             String keepMessages() {
-                return binding.startsAtLatest() ? "a new group starts at the latest offset. Remove start-offset" : null;
+                return binding.startsAtLatest(environment)
+                        ? "a new group starts at the latest offset. Set the binding's start-offset to earliest"
+                        : null;
             }
 
             @Override

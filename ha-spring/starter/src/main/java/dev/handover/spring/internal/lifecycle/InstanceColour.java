@@ -84,6 +84,11 @@ public final class InstanceColour implements SmartInitializingSingleton {
         known.thenRun(() -> Optional.ofNullable(monitor).ifPresent(present -> present.declareListener(listener)));
     }
 
+    /** Lets the result of a switch say that a listener was not judged. */
+    public void declareUnjudgedListener(String listener) {
+        known.thenRun(() -> Optional.ofNullable(monitor).ifPresent(one -> one.declareUnjudgedListener(listener)));
+    }
+
     public void recordMessage(String listener, long nanos, boolean failed) {
         TrafficMonitor present = monitor;
         if (present != null) {

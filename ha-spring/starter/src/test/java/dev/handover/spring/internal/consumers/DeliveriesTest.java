@@ -2,6 +2,7 @@ package dev.handover.spring.internal.consumers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.spring.internal.consumers.Acknowledgement.Answer;
 import dev.handover.spring.internal.consumers.Deliveries.Id;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,8 +15,10 @@ class DeliveriesTest {
 
     private final List<String> counted = new ArrayList<>();
     private long now;
-    private final Deliveries deliveries =
-            new Deliveries((nanos, failed) -> counted.add(failed ? "failed" : "took " + nanos), () -> now);
+    private final Deliveries deliveries = new Deliveries(
+            (nanos, failed) -> counted.add(failed ? "failed" : "took " + nanos),
+            () -> counted.add("not judged"),
+            () -> now);
 
     private void pass(Duration time) {
         now += time.toNanos();
@@ -113,5 +116,29 @@ class DeliveriesTest {
         }
 
         assertThat(counted).containsExactly("failed");
+    }
+
+    @Test
+    void shouldCountARejectionOnceBeforeOrAfterTheReturn() {
+        Acknowledgement early = new Acknowledgement(deliveries, A);
+        Acknowledgement late = new Acknowledgement(deliveries, B);
+        early.answer(Answer.REJECTED);
+        assertThat(early.returned(1)).isFalse();
+        assertThat(late.returned(2)).isFalse();
+        late.answer(Answer.REJECTED);
+        pass(Deliveries.SETTLING);
+
+        assertThat(counted).containsExactly("failed", "failed");
+    }
+
+    @Test
+    void shouldNotJudgeAListenerWhoseAcknowledgementStaysAway() {
+        Acknowledgement late = new Acknowledgement(deliveries, A);
+        late.returned(1);
+        late.answer(Answer.ACCEPTED);
+        new Acknowledgement(deliveries, B).returned(2);
+        pass(Deliveries.SETTLING);
+
+        assertThat(counted).containsExactly("took 1", "not judged", "took 2");
     }
 }
