@@ -107,16 +107,8 @@ class ColouredWorkTest {
         Path classes = PageSource.compile(
                 directory,
                 "Polling.java",
-                """
-                package page;
-                import dev.handover.Registration;
-                import dev.handover.takeover.bluegreen.BlueGreen;
-                import org.springframework.context.annotation.*;
-                class Mailbox {
-                    void fetch() { System.out.println("fetching mail"); }
-                }
-                """
-                        + PageSource.block("guides/consumers.md", "java", "@Configuration"));
+                "package page;" + PageSource.block("guides/consumers.md", "java", "import dev.handover.Registration")
+                        + "class Mailbox { void fetch() { System.out.println(\"fetching mail\"); } }");
         try (Memory memory = new Memory(directory);
                 URLClassLoader page = new URLClassLoader(
                         new URL[] {classes.toUri().toURL()}, getClass().getClassLoader());

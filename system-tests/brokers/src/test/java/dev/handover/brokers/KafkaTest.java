@@ -10,27 +10,40 @@ import dev.handover.Await;
 import dev.handover.FreePort;
 import dev.handover.Tier;
 import dev.handover.spring.LeaderOnly;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.interceptor.SimpleTraceInterceptor;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.kafka.annotation.KafkaHandler;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.annotation.RetryableTopic;
+import org.springframework.kafka.config.ContainerCustomizer;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.kafka.core.ConsumerFactory;
 import org.springframework.kafka.core.ProducerFactory;
 import org.springframework.kafka.listener.ConcurrentMessageListenerContainer;
 import org.springframework.kafka.listener.ContainerProperties;
 import org.springframework.kafka.requestreply.ReplyingKafkaTemplate;
+import org.springframework.kafka.support.Acknowledgment;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 @Tag(Tier.BROKERS)
@@ -234,5 +247,75 @@ class KafkaTest extends BrokerContract {
                             "both have joined",
                             () -> overdue(first).isEmpty() && overdue(second).isEmpty());
                 }));
+    }
+
+    static class Rejecting {
+        @KafkaListener(id = "orders", topics = "${queue}", groupId = "${queue}")
+        public void on(String message, Acknowledgment acknowledgment) {
+            if (message.equals("bad")) {
+                acknowledgment.nack(Duration.ofMillis(50));
+            } else {
+                acknowledgment.acknowledge();
+            }
+        }
+    }
+
+    static class RejectingInBatch {
+        @KafkaListener(id = "orders", topics = "${queue}", groupId = "${queue}", batch = "true")
+        public void on(List<String> messages, Acknowledgment acknowledgment) {
+            acknowledgment.nack(messages.indexOf("bad"), Duration.ofMillis(50));
+        }
+    }
+
+    static class RejectingBehindAdvice extends Rejecting {
+        @Bean
+        static ContainerCustomizer<Object, Object, ConcurrentMessageListenerContainer<Object, Object>> advice() {
+            return container -> container.getContainerProperties().setAdviceChain(new SimpleTraceInterceptor());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Rejecting.class, RejectingInBatch.class, RejectingBehindAdvice.class})
+    void shouldCountARejectedRecordAsFailed(Class<?> listener) {
+        send("1", "2", "bad", "4");
+        a.isLive = true;
+        a.coloured(broker, queue)
+                .withUserConfiguration(listener)
+                .withPropertyValues("spring.kafka.listener.ack-mode=manual", "spring.kafka.listener.poll-timeout=100ms")
+                .run(context -> a.awaitCounted(2, 1));
+        assertThat(a.isUnjudged()).isFalse();
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void shouldRunTheListenersOfTheGuide(@TempDir Path directory, CapturedOutput output)
+            throws IOException, ClassNotFoundException {
+        Path source = Files.writeString(
+                directory.resolve("Orders.java"), "package page;" + block("java", "import dev.handover.spring"));
+        String[] arguments = {
+            "-proc:none", "-cp", System.getProperty("java.class.path"), "-d", directory.toString(), source.toString()
+        };
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments))
+                .isZero();
+        for (String topic : List.of("orders", "payments")) {
+            broker.create(topic);
+            broker.send(topic, "17");
+        }
+        List<String> lines = block("text", "These listeners").lines().toList();
+        try (URLClassLoader page =
+                new URLClassLoader(new URL[] {directory.toUri().toURL()})) {
+            a.isLive = true;
+            a.leads = true;
+            a.coloured(broker, queue)
+                    .withClassLoader(page)
+                    .withBean(page.loadClass("page.Orders"))
+                    .run(context -> {
+                        Await.until("the log has " + lines, () -> lines.stream().allMatch(output.getAll()::contains));
+                        a.isLive = false;
+                        String held =
+                                block("text", "The listener orders takes no").strip();
+                        Await.until(held, () -> output.getAll().contains(held));
+                    });
+        }
     }
 }
