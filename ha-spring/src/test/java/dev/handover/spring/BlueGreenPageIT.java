@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -142,10 +143,9 @@ class BlueGreenPageIT {
     /** Two answers in a row would come from both colours if both passed the check. */
     private void awaitOnly(String answer) {
         HttpRequest.Builder orders = request(front, "/orders");
-        Await.until(
-                answer,
-                LIMIT,
-                () -> send(orders).body().equals(answer) && send(orders).body().equals(answer));
+        Await.until(answer, LIMIT, () -> Stream.generate(() -> send(orders).body())
+                .limit(2)
+                .allMatch(answer::equals));
     }
 
     private static HttpRequest.Builder request(int port, String path) {

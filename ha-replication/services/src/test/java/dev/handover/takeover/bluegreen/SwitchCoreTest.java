@@ -68,6 +68,15 @@ class SwitchCoreTest {
     }
 
     @Test
+    void shouldNotCountADeployedInstanceThatHasOnlyLeftItsReport() {
+        inSync.remove(G2);
+
+        assertThatThrownBy(() -> Deployments.trial("orders", record, plan(), 2, List.of(), evidence()))
+                .isInstanceOf(SwitchRefusedException.class)
+                .hasMessageEndingWith("the deployment is not complete: 1 of 2 instances are in sync");
+    }
+
+    @Test
     void shouldTakeTheStepsInOrderToTheEnd() {
         open(plan());
         assertThat(waits()).contains("b1 has not acknowledged the switch yet");
