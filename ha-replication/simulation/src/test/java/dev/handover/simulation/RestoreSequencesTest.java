@@ -229,15 +229,21 @@ class RestoreSequencesTest {
         try (RestoreNight night = new RestoreNight(1)) {
             night.write();
             Instant first = night.mark();
-            night.shop.answer(night.shop.log("orders").snapshot());
             night.simulator.sleep(Duration.ofSeconds(15));
+            night.shop.isMounted = false; // the last entries reach only the table
+            night.write();
+            night.write();
+            night.simulator.sleep(Duration.ofSeconds(3));
             night.stop(true);
+            night.shop.isMounted = hasNewGroup; // a new group waits for the archive
             if (hasNewGroup) {
                 night.shop.groups.add("returns");
             }
             night.shop.start();
+            night.shop.answer(night.shop.log("orders").snapshot());
+            night.shop.isMounted = true;
 
-            for (int second = 0; second < 20; second++) {
+            for (int second = 0; second < 60; second++) {
                 BackupNotes notes = night.shop.answer(BackupNotes.read(night.shop.node.records()));
                 assertThat(notes.since()).as("after %d s", second).isBefore(first);
                 night.simulator.sleep(Duration.ofSeconds(1));

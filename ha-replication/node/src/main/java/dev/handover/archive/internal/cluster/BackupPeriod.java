@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the oldest time from which on all states of a cluster can be restored. */
+/** Finds the oldest time to which a cluster can be restored. */
 public final class BackupPeriod {
     private BackupPeriod() {}
 
@@ -33,25 +33,30 @@ public final class BackupPeriod {
     }
 
     /**
-     * Follows a group's histories back for as long as they connect. Blocks.
+     * Follows a group's histories back to the last gap within one of them. Blocks.
+     *
+     * <p>A few entries can be missing between two histories, because a crash interrupts the upload, and the next
+     * history begins with a snapshot. That does not end the period: all earlier states can still be restored.
      *
      * @param histories the newest first; each has a state that can be restored
      */
     static Optional<Start> start(ArchiveStore store, List<ArchiveHistory> histories) throws IOException {
         Range oldest = null;
+        boolean followsGap = false;
         for (ArchiveHistory history : histories) {
             history.beginsAt(history.findBeginning(store));
             List<Range> ranges = history.ranges();
             Range last = ranges.get(ranges.size() - 1);
-            if (oldest == null || leadsTo(last, oldest)) {
+            if (oldest == null || leadsTo(last, oldest, followsGap)) {
                 oldest = last;
+                followsGap = ranges.size() > 1;
             }
         }
         return Optional.ofNullable(oldest)
                 .map(one -> new Start(Instant.ofEpochMilli(one.fromMillis()), one.from() == 0));
     }
 
-    private static boolean leadsTo(Range earlier, Range later) {
-        return earlier.fromMillis() <= later.fromMillis() && earlier.to() >= later.from();
+    private static boolean leadsTo(Range earlier, Range later, boolean followsGap) {
+        return earlier.fromMillis() <= later.fromMillis() && (!followsGap || earlier.to() >= later.from());
     }
 }
