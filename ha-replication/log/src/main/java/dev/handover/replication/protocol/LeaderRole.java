@@ -559,7 +559,7 @@ final class LeaderRole {
             boolean commitNews = follower.sentCommit < state.commitIndex
                     && silentNanos >= COMMIT_NEWS_NANOS
                     && !shipping.getsBatches(follower);
-            if (!follower.resting && (commitNews || silentNanos >= state.intervalNanos(follower.id.node()))) {
+            if (!follower.resting && (commitNews || isHeartbeatDue(follower))) {
                 shipping.heartbeat(follower);
                 if (mayRest() && (group.configuration.isInSync(follower.id) || selection.standsBy(follower))) {
                     quiescence.ask(follower, group.configuration.epoch());
@@ -580,6 +580,14 @@ final class LeaderRole {
         quorum.recheckReads();
         changeConfiguration();
         catchUpThrottle.follow(group.configuration, followers.values());
+    }
+
+    /** R34: all groups send their heartbeats to a slow node at the same moments, so that it decrypts one packet. */
+    private boolean isHeartbeatDue(FollowerProgress follower) {
+        long interval = state.intervalNanos(follower.id.node());
+        return interval == state.options.heartbeatNanos()
+                ? state.now - follower.lastSentNanos >= interval
+                : Math.floorDiv(state.now, interval) != Math.floorDiv(follower.lastSentNanos, interval);
     }
 
     // ---- quiescence (R21)

@@ -91,7 +91,9 @@ public final class NodeLoop extends Worker {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-    /** Maximal interval between the ticks of an active replica, while the event loop runs. */
+    /** R34: a slow node ticks rarely, and all groups at once, so that their messages share packets. */
+    private static final long SLOW_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
+    /** Maximal interval between the ticks of an active replica, unless the node is slow. */
     public static final long TURN_NANOS = TickRotation.ROUNDS * TICK_NANOS;
     /** Bytes that each active group may keep in memory, regardless of the number of groups. */
     private static final long LEAST_TAIL_BYTES = 64 << 10;
@@ -303,8 +305,10 @@ public final class NodeLoop extends Worker {
         }
         if (nowNanos - nextTickNanos >= 0 && !silent) {
             observe();
-            nextTickNanos = nowNanos + TICK_NANOS;
-            for (int left = rotation.count(ticked.size()); left > 0 && !ticked.isEmpty(); left--) {
+            boolean isSlow = detector.ownGraceNanos(nowNanos) > 0;
+            nextTickNanos = nowNanos + (isSlow ? SLOW_TICK_NANOS : TICK_NANOS);
+            int due = isSlow ? ticked.size() : rotation.count(ticked.size());
+            for (int left = due; left > 0 && !ticked.isEmpty(); left--) {
                 tick(rotation.next(ticked.size()));
             }
         }
