@@ -17,7 +17,7 @@ class TestKitTest {
             + "|coordination\\.InMemoryRecords)(\\$.*)?";
 
     private static boolean isOfKit(JavaClass one) {
-        return one.getName().matches(CLASSES) && !one.getName().matches(".*Test(\\$.*)?");
+        return one.getName().matches(CLASSES) && !isOfTests(one);
     }
 
     private static boolean isOfTests(JavaClass one) {
