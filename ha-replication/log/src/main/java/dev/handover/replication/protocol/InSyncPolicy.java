@@ -50,7 +50,7 @@ final class InSyncPolicy {
     /** R29: a member is being stopped, so a standby may take its place without a waiting time. */
     private boolean waivesPenalties;
 
-    /** Fewer than half respond if former members are counted: this leader may be losing one link after another. */
+    /** This leader may be losing its links: it has none, or fewer than half respond if former members are counted. */
     private boolean losesLinks;
 
     /** D11: this leader is to be the only member. */
@@ -144,7 +144,8 @@ final class InSyncPolicy {
             }
         }
         inMinority = members > 2 && 2 * responding < members;
-        losesLinks = !state.lostNanos.isEmpty() && isOutnumbered(configuration, followers, members - responding);
+        losesLinks = state.preference.isCutOff()
+                || !state.lostNanos.isEmpty() && isOutnumbered(configuration, followers, members - responding);
         hurries = awaited
                 && quiet > 0
                 && members - quiet < configuration.commitQuorum() // otherwise nothing waits for them

@@ -170,7 +170,7 @@ final class Preference {
     }
 
     /** Returns whether several other nodes announce themselves, and this node is connected to none of them. */
-    private boolean isCutOff() {
+    boolean isCutOff() {
         int others = ranks.size() - (ranks.containsKey(state.self.node()) ? 1 : 0);
         return others > 1 && !reachesAny();
     }
