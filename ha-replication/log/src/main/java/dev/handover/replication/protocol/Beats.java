@@ -2,7 +2,6 @@ package dev.handover.replication.protocol;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.replication.protocol.internal.state.FailureDetector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package dev.handover.replication.protocol;
 
-import dev.handover.replication.protocol.internal.state.FailureDetector;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -5,7 +5,6 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.Role;
 import dev.handover.replication.protocol.internal.state.ElectionIds;
-import dev.handover.replication.protocol.internal.state.FailureDetector;
 import dev.handover.replication.protocol.internal.state.Grants;
 import dev.handover.replication.protocol.internal.state.LentLeases;
 import dev.handover.replication.protocol.internal.state.OwnDisk;

@@ -7,7 +7,6 @@ import static dev.handover.replication.protocol.CoreBench.MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.ReplicaId;
-import dev.handover.replication.protocol.internal.state.FailureDetector;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,4 +1,4 @@
-package dev.handover.replication.protocol.internal.state;
+package dev.handover.replication.protocol;
 
 import dev.handover.NodeId;
 import java.util.Map;
@@ -71,7 +71,7 @@ public final class FailureDetector {
      * Notes that a group has missed a heartbeat of the peer, and has heard nothing since that time. Other silence says
      * nothing: two followers have no messages for each other.
      */
-    public void missed(NodeId node, long sinceNanos) {
+    void missed(NodeId node, long sinceNanos) {
         Peer peer = peers.get(node);
         if (peer != null) {
             // A node that answers for other groups is not slow. Its replica of this group has failed.
@@ -80,7 +80,7 @@ public final class FailureDetector {
     }
 
     /** Notes a message of the peer, for any group. */
-    public void heard(NodeId node, long now) {
+    void heard(NodeId node, long now) {
         Peer peer = peers.get(node);
         if (peer == null) {
             peer = new Peer();
@@ -93,18 +93,18 @@ public final class FailureDetector {
     }
 
     /** Forgets the peer, because its next connection may come from another process. */
-    public void disconnected(NodeId node) {
+    void disconnected(NodeId node) {
         peers.remove(node);
     }
 
     /** Returns how much silence the recent delays explain; 0 if there were none, or the peer is not connected. */
-    public long explainedNanos(NodeId node, long now) {
+    long explainedNanos(NodeId node, long now) {
         Peer peer = peers.get(node);
         return peer == null ? 0 : Math.max(own.explainedNanos(now), peer.delays.explainedNanos(now));
     }
 
     /** Returns how much longer than the failure timeout the peer may be silent. */
-    public long graceNanos(NodeId node, long now) {
+    long graceNanos(NodeId node, long now) {
         return graceFor(explainedNanos(node, now));
     }
 
