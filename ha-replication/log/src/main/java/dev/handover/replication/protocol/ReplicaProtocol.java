@@ -389,7 +389,8 @@ public final class ReplicaProtocol {
             NodeId leader = Objects.requireNonNullElse(following.leaderOrAsker(), configuration.leader())
                     .node();
             state.detector.missed(leader, following.lastHeardNanos());
-            limit += state.graceNanos(leader);
+            // L4: a leader that is alone is replaced only after its lease, which callers must outlast, too
+            limit += configuration.inSync().size() > 1 ? state.graceNanos(leader) : 0;
         }
         if (state.started && configuration != null && following.silentFor(limit / 2)) {
             state.contact.ask(configuration);
