@@ -146,6 +146,11 @@ final class FollowerProgress {
         forgetInFlight();
     }
 
+    /** Returns the earliest of the times at which the replica was last heard, made progress, and had caught up. */
+    long oldestTimerNanos() {
+        return Math.min(lastHeardNanos, Math.min(movedNanos, caughtUpNanos));
+    }
+
     /** A message from the replica has arrived. */
     void onMessage(long now, ProtocolOptions options) {
         if (lacksRoom) { // R15: silence, for example during a pause of the leader, does not mean that there is room

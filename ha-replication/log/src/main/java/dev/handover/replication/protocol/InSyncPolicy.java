@@ -72,6 +72,8 @@ final class InSyncPolicy {
             return "in the smaller part of a split network";
         } else if (follower.resting) { // R21: its node vouches for it
             return null;
+        } else if (state.now - follower.oldestTimerNanos() <= state.options.quietNanos()) {
+            return null; // the usual case, with each acknowledgement, does not ask the failure detector
         } else if (hurries && isQuiet(follower)) {
             return "silent";
         } else if (!isHeard(follower)) {
