@@ -44,6 +44,8 @@ final class Balancer {
     private static final long REFUSED_NANOS = 1_000_000_000L;
     /** How long a move waits for the run of a job. */
     private static final long LONGEST_RUN_NANOS = TimeUnit.HOURS.toNanos(1);
+    /** How long a move waits for an instance that has joined slowly. */
+    private static final long LONGEST_WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final HaNode node;
     private final List<ReplicatedLog> logs;
@@ -51,6 +53,7 @@ final class Balancer {
     private final Executor thread;
     private final BalanceEvents events;
     private final Presences presences;
+    private final WarmUps warmUps;
     private final MoveBackoff backoff = new MoveBackoff();
     private final TreeMap<Integer, PartitionPlan.Move> underWay = new TreeMap<>();
     private final Map<Integer, Long> refusedNanos = new HashMap<>();
@@ -78,6 +81,7 @@ final class Balancer {
         this.events = events;
         this.thread = thread;
         presences = new Presences(settings.delayNanos(), node.isDisposable());
+        warmUps = new WarmUps(Math.min(LONGEST_WARM_UP_NANOS, settings.delayNanos()));
     }
 
     /** Reads the current state, and begins the moves that are due. */
@@ -100,7 +104,7 @@ final class Balancer {
             serving.add(nodes);
             nodes.forEach(one -> inSync.merge(one, 1, Integer::sum));
         }
-        List<PartitionHost> hosts = presences.hosts(now, announced(), inSync, logs.size());
+        List<PartitionHost> hosts = hosts(now, inSync);
         List<Partition> partitions = partitions(seen, serving, hosts, rank -> rank);
         PartitionPlan plan = PartitionPlan.draw(partitions, hosts, Integer.MAX_VALUE);
         Set<PartitionPlan.Move> own = new HashSet<>();
@@ -110,7 +114,7 @@ final class Balancer {
                 if (drawn.contains(move)
                         && underWay.size() < settings.atMost()
                         && mayBegin(move, now)
-                        && !waitsForJob(partitions.get(move.partition()), now)) {
+                        && !waits(partitions.get(move.partition()), move.to(), now)) {
                     begin(move);
                 }
             }
@@ -137,6 +141,12 @@ final class Balancer {
                 refused);
         events.publishIfChanged(status);
         return status;
+    }
+
+    private List<PartitionHost> hosts(long now, Map<NodeId, Integer> inSync) {
+        SortedMap<NodeId, Presences.Traits> announced = announced();
+        warmUps.update(now, announced.keySet(), inSync, logs.size());
+        return presences.hosts(now, announced, inSync, logs.size());
     }
 
     /** Returns the nodes that would get partitions if they were not slow, as a new one with a cold JVM can be. */
@@ -264,10 +274,10 @@ final class Balancer {
     }
 
     /**
-     * Returns whether a move waits for runs. One that only balances the load waits for those that it found when it
-     * became due. Later runs do not count, or a busy partition would never move.
+     * Returns whether a move waits. One that only balances the load waits until its target has warmed up, and then for
+     * the runs that it finds. Later runs do not count, or a busy partition would never move.
      */
-    private boolean waitsForJob(Partition partition, long now) {
+    private boolean waits(Partition partition, NodeId target, long now) {
         if (NodeColours.of(node).isFinishing(logs.get(partition.id()).group())) {
             return true;
         }
@@ -276,6 +286,9 @@ final class Balancer {
         int own = ranks.getOrDefault(node.id(), 0);
         if (node.isDraining() || partition.inSync().stream().anyMatch(other -> ranks.getOrDefault(other, 0) > own)) {
             return false;
+        }
+        if (warmUps.isWarmingUp(target, now)) {
+            return true;
         }
         AwaitedRuns runs = awaitedRuns.computeIfAbsent(
                 partition.id(), id -> new AwaitedRuns(logs.get(id).leadership().presentWork(), now));

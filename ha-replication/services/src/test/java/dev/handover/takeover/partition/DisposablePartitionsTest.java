@@ -2,12 +2,14 @@ package dev.handover.takeover.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.GroupId;
 import dev.handover.Tier;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.internal.database.ArchiveTable;
 import dev.handover.archive.internal.database.DatabaseArchiveStore;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.storage.StorageOptions;
 import dev.handover.testkit.internal.SimulatedProcess;
 import dev.handover.testkit.internal.Simulator;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +38,7 @@ class DisposablePartitionsTest {
     private final List<Instance> running = new ArrayList<>();
     private int started;
     private boolean hasState = true;
+    private Consumer<HaNode> beforePartitions = node -> {};
 
     private record Instance(SimulatedProcess process, HaNode node, Partitions partitions, AtomicInteger tasks) {}
 
@@ -52,6 +56,7 @@ class DisposablePartitionsTest {
                     .temporaryDirectory(process.mount(new SimulatedDisk()))
                     .storage(new StorageOptions(64 << 10, 0))
                     .start();
+            beforePartitions.accept(node);
             Partitions.Builder builder =
                     Partitions.builder(node, "p", count).stateMachines(partition -> new TestInstances.Remembered());
             Partitions partitions = (hasState ? builder : builder.withoutState()).start();
@@ -121,6 +126,37 @@ class DisposablePartitionsTest {
 
         assertEachLeads(count / 4);
         assertThat(moved() - before).isEqualTo(count / 2);
+    }
+
+    @Test
+    void shouldLetAnInstanceThatJoinsSlowlyWarmUp() {
+        startSecondInstanceSlowly();
+
+        pass(12);
+
+        assertEachLeads(3);
+    }
+
+    @Test
+    void shouldNotMakeADrainWaitForAWarmUp() {
+        startSecondInstanceSlowly();
+
+        running.get(0).partitions.drain(Duration.ofSeconds(3)).join();
+        pass(1);
+
+        assertThat(balances()).extracting(BalanceStatus::led).containsExactly(0, 6);
+    }
+
+    private void startSecondInstanceSlowly() {
+        start(1, 6);
+        beforePartitions = node -> {
+            ReplicatedLog first = node.join(GroupId.of("p-0"), new TestInstances.Remembered());
+            pass(6);
+            first.close();
+        };
+        start(1, 6);
+        assertThat(balances()).extracting(BalanceStatus::led).containsExactly(6, 0);
+        assertThat(balances()).noneMatch(BalanceStatus::settled);
     }
 
     /** A step is one turn of a thread, or the delivery of a message. */
