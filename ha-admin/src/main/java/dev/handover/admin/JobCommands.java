@@ -69,9 +69,11 @@ final class JobCommands {
         return Store.answer(change.thenApply(stored -> done), store);
     }
 
-    private static String inWords(RunResult run) {
-        return run.start().truncatedTo(ChronoUnit.SECONDS) + " " + Row.word(run.outcome()) + " after "
-                + run.duration().toMillis() + " ms on " + run.instance()
+    static String inWords(RunResult run) {
+        boolean hasNoEnd =
+                run.outcome() == RunResult.Outcome.LOST && run.duration().isZero();
+        return run.start().truncatedTo(ChronoUnit.SECONDS) + " " + Row.word(run.outcome())
+                + (hasNoEnd ? "" : " after " + run.duration().toMillis() + " ms") + " on " + run.instance()
                 + (run.version().isEmpty() ? "" : ", version " + run.version())
                 + (run.error().isEmpty() ? "" : ": " + run.error());
     }

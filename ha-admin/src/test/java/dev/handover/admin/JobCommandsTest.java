@@ -6,12 +6,14 @@ import dev.handover.Await;
 import dev.handover.TestEnvironment;
 import dev.handover.Tier;
 import dev.handover.jobs.Jobs;
+import dev.handover.jobs.internal.RunResult;
 import dev.handover.ops.OpsModel;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.Simulated;
 import dev.handover.replication.SimulatedTests;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -24,6 +26,13 @@ class JobCommandsTest {
 
     private Ran run(String command) {
         return Ran.command("", command, new String[0], "--voters", voters);
+    }
+
+    @Test
+    void shouldGiveNoDurationForARunWhoseEndIsUnknown() {
+        RunResult lost = new RunResult(Instant.EPOCH, "a", "", Duration.ZERO, RunResult.Outcome.LOST, "");
+
+        assertThat(JobCommands.inWords(lost)).isEqualTo("1970-01-01T00:00:00Z lost on a");
     }
 
     @Test

@@ -31,7 +31,7 @@ final class Orders {
         Release destination = destination(record, evidence);
         if (destination == null) {
             return new WayBack(
-                    null, "", "there is no previous version; deploy the one that you want, and switch to it");
+                    null, "", "there is no previous version; to run an older one, release it like a new one");
         }
         return new WayBack(destination.colour(), destination.version(), obstacle(destination, evidence));
     }
