@@ -54,6 +54,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /**
  * Records each failover and each leadership transfer once for the whole cluster. They are stored in the record
@@ -477,16 +478,19 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
                         checkpoint);
                 continue;
             }
-            LOG.info(
-                    "[{} {}] recorded failover from {} to {} in epoch {}: {}, {}; checkpoint {}",
-                    failover.group(),
-                    self,
-                    failover.from(),
-                    failover.to() == null ? "a node that is not known" : failover.to(),
-                    failover.epoch(),
-                    failover.failure().title(),
-                    measured,
-                    checkpoint);
+            // A release transfers many groups at once. Their lines have the same checkpoint, so one is enough.
+            boolean isRoutine = failover.failure() == Failure.HAND_OVER && !failover.equals(recorded.get(0));
+            LOG.atLevel(isRoutine ? Level.DEBUG : Level.INFO)
+                    .log(
+                            "[{} {}] recorded failover from {} to {} in epoch {}: {}, {}; checkpoint {}",
+                            failover.group(),
+                            self,
+                            failover.from(),
+                            failover.to() == null ? "a node that is not known" : failover.to(),
+                            failover.epoch(),
+                            failover.failure().title(),
+                            measured,
+                            checkpoint);
         }
     }
 

@@ -120,7 +120,7 @@ final class Alignment {
             return;
         }
         underWay.add(group);
-        LOG.info(
+        LOG.debug(
                 "[{} {}] transfers the leadership to {}, because {} is live in generation {}",
                 group,
                 instance.node().id(),

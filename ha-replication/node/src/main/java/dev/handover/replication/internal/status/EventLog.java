@@ -1,17 +1,22 @@
 package dev.handover.replication.internal.status;
 
 import dev.handover.Configuration;
+import dev.handover.GroupId;
 import dev.handover.Role;
 import dev.handover.event.HaEvent;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.values.ElectionLines;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * Logs events, on the event thread. Results and failures are logged at INFO or above. The steps in between occur for
- * each group at every start and release, so they go to {@link #STEPS}. {@link RedundancyLog} has the redundancy.
+ * Logs events, on the event thread. Every node logs failures at INFO or above. Planned changes occur for each group at
+ * every start and release, so only the old and the new leader log one line each, and the rest goes to {@link #STEPS}.
+ * {@link RedundancyLog} has the redundancy.
  */
 public final class EventLog implements Consumer<HaEvent> {
     /** Logs at DEBUG. Operators can enable it without the node's other debug output. */
@@ -19,7 +24,13 @@ public final class EventLog implements Consumer<HaEvent> {
 
     private static final Logger LOG = Loggers.of("dev.handover.replication");
 
+    /** The reasons of configurations that no failure has caused. */
+    private static final Pattern PLANNED = Pattern.compile("new group|(added|standing by) \\[.*"
+            + "|transfer from [^:]+(: it is being stopped)?|removed \\[([^:]+: stopped)+]");
+
     private final ElectionLines lines;
+    /** The groups that this node has won in a failover, and does not serve yet. */
+    private final Set<GroupId> failingOver = new HashSet<>();
 
     public EventLog(ElectionLines lines) {
         this.lines = lines;
@@ -29,11 +40,13 @@ public final class EventLog implements Consumer<HaEvent> {
     public void accept(HaEvent event) {
         if (event instanceof HaEvent.RoleChanged e) {
             boolean isMember = e.to() == Role.LEADER || e.to() == Role.RECONCILING || e.to() == Role.FOLLOWER;
-            step(e, isMember, e.to() + " in epoch " + e.epoch() + " (was " + e.from() + "): " + e.reason());
+            boolean isNotable = isMember && (e.from() == Role.LEADER || !isPlanned(e.reason()));
+            step(e, isNotable, e.to() + " in epoch " + e.epoch() + " (was " + e.from() + "): " + e.reason());
         } else if (event instanceof HaEvent.ConfigurationChanged e) {
             Configuration now = e.configuration();
             String members = "leader " + now.leader() + ", in sync " + now.inSync();
-            step(e, true, "epoch " + now.epoch() + ": " + members + " (" + now.reason() + ")");
+            boolean isNotable = now.leader().node().equals(e.node()) || !isPlanned(now.reason());
+            step(e, isNotable, "epoch " + now.epoch() + ": " + members + " (" + now.reason() + ")");
         } else if (event instanceof HaEvent.Paced e) {
             log(e, Level.WARN, e.explained());
         } else if (event instanceof HaEvent.Stalled e) {
@@ -45,9 +58,7 @@ public final class EventLog implements Consumer<HaEvent> {
         } else if (event instanceof HaEvent.ReplicasDiffer e) {
             log(e, Level.WARN, e.explained());
         } else if (event instanceof HaEvent.TakeOver e) {
-            boolean isPlanned =
-                    e.step() == HaEvent.TakeOverStep.WON && !e.detail().contains("take-over from");
-            step(e, !isPlanned, "take-over " + e.step() + " for epoch " + e.epoch() + ": " + e.detail());
+            step(e, belongsToFailover(e), "take-over " + e.step() + " for epoch " + e.epoch() + ": " + e.detail());
         } else if (event instanceof HaEvent.Transfer e) {
             boolean failed = e.step().isLast() && e.step() != HaEvent.TransferStep.SERVING;
             String target = e.target() == null ? "" : " to " + e.target();
@@ -81,6 +92,18 @@ public final class EventLog implements Consumer<HaEvent> {
             String peer = " with " + e.peer();
             log(e, Level.DEBUG, e.lost() == null ? "connected" + peer : "lost the connection" + peer + ": " + e.lost());
         }
+    }
+
+    private static boolean isPlanned(String reason) {
+        return PLANNED.matcher(reason).matches();
+    }
+
+    private boolean belongsToFailover(HaEvent.TakeOver event) {
+        if (event.step() == HaEvent.TakeOverStep.WON) {
+            failingOver.remove(event.group());
+            return event.detail().contains("take-over from") && failingOver.add(event.group());
+        }
+        return event.step() != HaEvent.TakeOverStep.SERVING || failingOver.remove(event.group());
     }
 
     /** Logs a notable step at INFO, unless another election has just logged the same. */

@@ -14,6 +14,8 @@ import dev.handover.replication.internal.values.ElectionLines;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 class EventLogTest {
@@ -45,12 +47,37 @@ class EventLogTest {
                 new HaEvent.PeerConnection(now, NODE, GROUP, peer, null),
                 new HaEvent.RoleChanged(now, NODE, GROUP, Role.RECOVERING, Role.LEARNER, 6, "new group"),
                 new HaEvent.TakeOver(now, NODE, GROUP, HaEvent.TakeOverStep.WON, 7, 0, "transfer from b"),
-                new HaEvent.TakeOver(now, NODE, GROUP, HaEvent.TakeOverStep.WON, 9, 0, "take-over from b"));
+                new HaEvent.TakeOver(now, NODE, GROUP, HaEvent.TakeOverStep.SERVING, 7, 0, "barrier 3"),
+                new HaEvent.TakeOver(now, NODE, GROUP, HaEvent.TakeOverStep.WON, 9, 0, "take-over from b"),
+                new HaEvent.TakeOver(now, NODE, GROUP, HaEvent.TakeOverStep.SERVING, 9, 0, "barrier 5"));
 
         assertThat(logged(events))
                 .filteredOn(line -> line.getLevel().isGreaterOrEqual(Level.INFO))
                 .extracting(ILoggingEvent::getFormattedMessage)
-                .containsExactly("[orders a] take-over WON for epoch 9: take-over from b");
+                .containsExactly(
+                        "[orders a] take-over WON for epoch 9: take-over from b",
+                        "[orders a] take-over SERVING for epoch 9: barrier 5");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            LEARNER  | added [a/01]                               | false
+            LEARNER  | transfer from b/02: it is being stopped    | false
+            LEARNER  | removed [b/02: stopped, c/03: stopped]     | false
+            LEARNER  | removed [b/02: silent, c/03: stopped]      | true
+            LEARNER  | transfer from b/02: the own disk is full   | true
+            LEARNER  | take-over from b/02                        | true
+            LEADER   | transfer from a/01                         | true
+            """)
+    void shouldLogAPlannedChangeOnlyOnALeader(Role before, String reason, boolean isLogged) {
+        HaEvent event = new HaEvent.RoleChanged(Instant.now(), NODE, GROUP, before, Role.FOLLOWER, 7, reason);
+
+        assertThat(logged(List.of(event)))
+                .extracting(ILoggingEvent::getLevel)
+                .containsExactly(isLogged ? Level.INFO : Level.DEBUG);
     }
 
     private static List<ILoggingEvent> logged(List<HaEvent> events) {

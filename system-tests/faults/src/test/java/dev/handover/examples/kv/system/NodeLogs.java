@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 
 /** Reads what the nodes say about themselves, as it comes. */
 final class NodeLogs {
-    private static final Pattern LEADS = Pattern.compile("\\[(\\w+) (\\w+)] (?:RECONCILING|LEADER) in epoch (\\d+)");
+    private static final Pattern LEADS =
+            Pattern.compile("\\[(\\w+) (\\w+)] (?:RECONCILING in |LEADER in |(?=epoch \\d+: leader \\2/))epoch (\\d+)");
     private static final Pattern NEVER = Pattern.compile(
             "Invariant broken|has died, and the process|The application failed|OutOfMemory|Exception in thread|ERROR ");
 

@@ -34,7 +34,8 @@ class SoakPartsTest {
     @Test
     void shouldSeeTwoLeadersOfOneEpoch() {
         NodeLogs logs = new NodeLogs();
-        logs.look("10:00:00.000 INFO  replication - [kv a] LEADER in epoch 5 (was RECONCILING): silent");
+        logs.look("10:00:00.000 INFO  replication - [kv a] epoch 5: leader a/01, in sync [a/01, b/02] (new group)");
+        logs.look("10:00:00.000 INFO  replication - [kv b] epoch 5: leader a/01, in sync [a/01, b/02] (new group)");
         logs.look("10:00:00.000 INFO  replication - [kv b] FOLLOWER in epoch 5 (was CANDIDATE): silent");
         logs.look("10:00:00.000 INFO  replication - [kv b] RECONCILING in epoch 6 (was CANDIDATE): silent");
         assertThat(logs.findings()).isEmpty();
