@@ -489,7 +489,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
                             failover.to() == null ? "a node that is not known" : failover.to(),
                             failover.epoch(),
                             failover.failure().title(),
-                            measured,
+                            measured + (recorded.size() > 1 ? " (one of " + recorded.size() + " new records)" : ""),
                             checkpoint);
         }
     }
