@@ -97,6 +97,7 @@ class OnCallIT {
         that(desktop, ".signals tr:has(.bad):has-text('GET /checkout')").containsText("100 % of");
         that(desktop, "[data-standing=rejected]").containsText("green 2.0");
         that(desktop, ".way").containsText("Fix green 2.0");
+        assertThat(desktop.locator("#releases [data-action=back]").count()).isZero();
         that(desktop, "#changes").containsText("ada: switch shop");
         that(desktop, "#state").containsText("Healthy");
         that(desktop, "#guard-table").containsText(Pattern.compile("stockall closed.* of 60"));
