@@ -28,7 +28,11 @@ public final class EventLog implements Consumer<HaEvent> {
     private static final Pattern PLANNED = Pattern.compile("new group|(added|standing by) \\[.*"
             + "|transfer from [^:]+(: it is being stopped)?|removed \\[([^:]+: stopped)+]");
 
+    /** For this number of groups, a node logs that it has become a follower. */
+    private static final int LOGGED_JOINS = 3;
+
     private final ElectionLines lines;
+    private final Set<GroupId> joined = new HashSet<>();
     /** The groups that this node has won in a failover, and does not serve yet. */
     private final Set<GroupId> failingOver = new HashSet<>();
 
@@ -40,7 +44,7 @@ public final class EventLog implements Consumer<HaEvent> {
     public void accept(HaEvent event) {
         if (event instanceof HaEvent.RoleChanged e) {
             boolean isMember = e.to() == Role.LEADER || e.to() == Role.RECONCILING || e.to() == Role.FOLLOWER;
-            boolean isNotable = isMember && (e.from() == Role.LEADER || !isPlanned(e.reason()));
+            boolean isNotable = isMember && (e.from() == Role.LEADER || !isPlanned(e.reason()) || isFirstJoin(e));
             step(e, isNotable, e.to() + " in epoch " + e.epoch() + " (was " + e.from() + "): " + e.reason());
         } else if (event instanceof HaEvent.ConfigurationChanged e) {
             Configuration now = e.configuration();
@@ -96,6 +100,11 @@ public final class EventLog implements Consumer<HaEvent> {
 
     private static boolean isPlanned(String reason) {
         return PLANNED.matcher(reason).matches();
+    }
+
+    /** Without such a line, the log of a second instance would not show that it can take over. */
+    private boolean isFirstJoin(HaEvent.RoleChanged event) {
+        return event.to() == Role.FOLLOWER && joined.size() < LOGGED_JOINS && joined.add(event.group());
     }
 
     private boolean belongsToFailover(HaEvent.TakeOver event) {

@@ -13,6 +13,7 @@ import dev.handover.event.HaEvent;
 import dev.handover.replication.internal.values.ElectionLines;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -75,9 +76,24 @@ class EventLogTest {
     void shouldLogAPlannedChangeOnlyOnALeader(Role before, String reason, boolean isLogged) {
         HaEvent event = new HaEvent.RoleChanged(Instant.now(), NODE, GROUP, before, Role.FOLLOWER, 7, reason);
 
-        assertThat(logged(List.of(event)))
+        assertThat(logged(List.of(joins(GROUP), event)))
                 .extracting(ILoggingEvent::getLevel)
-                .containsExactly(isLogged ? Level.INFO : Level.DEBUG);
+                .containsExactly(Level.INFO, isLogged ? Level.INFO : Level.DEBUG);
+    }
+
+    @Test
+    void shouldLogThatItFollowsOnlyForItsFirstGroups() {
+        List<HaEvent> events = Stream.of("a", "b", "c", "d")
+                .map(name -> joins(GroupId.of(name)))
+                .toList();
+
+        assertThat(logged(events))
+                .extracting(ILoggingEvent::getLevel)
+                .containsExactly(Level.INFO, Level.INFO, Level.INFO, Level.DEBUG);
+    }
+
+    private static HaEvent joins(GroupId group) {
+        return new HaEvent.RoleChanged(Instant.now(), NODE, group, Role.LEARNER, Role.FOLLOWER, 2, "added [a/01]");
     }
 
     private static List<ILoggingEvent> logged(List<HaEvent> events) {
