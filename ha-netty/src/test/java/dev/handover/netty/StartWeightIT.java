@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Counts the classes that a start loads, because they decide its processor time. The limits are about a fifth above the
- * present numbers. See {@code docs/internals/design/speed.md} before you raise one.
+ * Counts the classes that a start loads, because they decide its processor time. See
+ * {@code docs/internals/design/speed.md} before you raise a limit.
  */
 @Timeout(120)
 class StartWeightIT {
