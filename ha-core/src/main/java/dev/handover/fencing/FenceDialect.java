@@ -30,7 +30,9 @@ enum FenceDialect {
             ""),
     /** Some errors roll the transaction back, such as a full disk or a constraint with ON CONFLICT ROLLBACK. */
     SQLITE("resource", "resource VARCHAR(200) NOT NULL PRIMARY KEY, epoch BIGINT NOT NULL", "", ""),
-    /** H2, and unknown databases. */
+    /** A new table is visible before it has its primary key. */
+    H2("resource", "resource VARCHAR(200) NOT NULL PRIMARY KEY, epoch BIGINT NOT NULL", "", ""),
+    /** Unknown databases. */
     OTHER("resource", "resource VARCHAR(200) NOT NULL PRIMARY KEY, epoch BIGINT NOT NULL", "", "");
 
     static final String TABLE = "handover_fence";
@@ -65,11 +67,18 @@ enum FenceDialect {
         if (product.contains("sqlite")) {
             return SQLITE;
         }
+        if (product.equals("h2")) {
+            return H2;
+        }
         return product.contains("sql server") ? SQL_SERVER : OTHER;
     }
 
     String createTable() {
-        return "CREATE TABLE " + TABLE + " (" + columns + ")" + options;
+        return createTable(TABLE);
+    }
+
+    String createTable(String name) {
+        return "CREATE TABLE " + name + " (" + columns + ")" + options;
     }
 
     String insert() {
@@ -128,7 +137,7 @@ enum FenceDialect {
             // with XACT_ABORT any error ends the transaction, and without it some errors do
             case SQL_SERVER -> isTrue(connection, "SELECT CASE WHEN @@TRANCOUNT = 0 THEN 1 ELSE 0 END");
             case SQLITE -> begins(connection);
-            case POSTGRESQL, ORACLE, OTHER -> false;
+            case POSTGRESQL, ORACLE, H2, OTHER -> false;
         };
     }
 

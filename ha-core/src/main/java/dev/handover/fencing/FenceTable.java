@@ -1,6 +1,7 @@
 package dev.handover.fencing;
 
 import dev.handover.FencedException;
+import dev.handover.internal.H2Tables;
 import dev.handover.internal.RefusedEpoch;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -150,8 +151,12 @@ final class FenceTable {
 
     private void createTable(Connection connection, FenceDialect dialect, SQLException unreadable) throws SQLException {
         try (Statement create = connection.createStatement()) {
-            create.setQueryTimeout(PREPARE_TIMEOUT_SECONDS);
-            create.execute(dialect.createTable());
+            if (dialect == FenceDialect.H2) {
+                H2Tables.create(connection, TABLE, dialect::createTable);
+            } else {
+                create.setQueryTimeout(PREPARE_TIMEOUT_SECONDS);
+                create.execute(dialect.createTable());
+            }
         } catch (SQLException e) {
             try {
                 highest(connection); // another instance may have created it at the same moment

@@ -76,7 +76,7 @@ public final class JdbcArchiveTable implements ArchiveTable {
 
     @Override
     public void create() throws DatabaseException {
-        connection.createTable(NAME, createTable(dialect, table));
+        connection.createTable(NAME, table, name -> createTable(dialect, name));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.handover.replication.database.internal;
 
+import dev.handover.internal.H2Tables;
 import dev.handover.logging.Loggers;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -14,6 +15,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -353,10 +355,22 @@ public final class JdbcConnection implements AutoCloseable {
         return own.runsAny(this);
     }
 
-    /** Runs a {@code CREATE TABLE IF NOT EXISTS}, which other processes may run at the same time. */
-    public void createTable(String table, String sql) throws DatabaseException {
-        try (PreparedStatement statement = query(sql)) {
-            statement.execute();
+    /**
+     * Creates a table unless it exists. Other processes may do so at the same time.
+     *
+     * @param qualified the table's name with its schema
+     * @param definition returns the {@code CREATE TABLE IF NOT EXISTS} for a name
+     */
+    public void createTable(String table, String qualified, UnaryOperator<String> definition) throws DatabaseException {
+        String sql = definition.apply(qualified);
+        try {
+            if (dialect == Dialect.H2) {
+                H2Tables.create(connection, qualified, definition);
+                return;
+            }
+            try (PreparedStatement statement = query(sql)) {
+                statement.execute();
+            }
         } catch (SQLException e) {
             if (!CREATED_MEANWHILE.contains(String.valueOf(e.getSQLState()))) {
                 throw SqlErrors.of(e, table, sql);

@@ -123,7 +123,7 @@ public final class JdbcStoreTable implements StoreTable {
 
     @Override
     public void create() throws DatabaseException {
-        connection.createTable(NAME, createTable(dialect, table));
+        connection.createTable(NAME, table, name -> createTable(dialect, name));
         if (dialect == Dialect.POSTGRESQL) {
             try (PreparedStatement statement = connection.query(EarlierTables.mark(table))) {
                 statement.execute();
