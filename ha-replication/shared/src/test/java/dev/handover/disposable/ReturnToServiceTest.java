@@ -73,7 +73,9 @@ class ReturnToServiceTest {
         assertThat(next.node.groups()).contains(SHARED);
 
         pods.database.thaw();
-        pods.await(Duration.ofSeconds(10), "the restart", () -> next.serves(SHARED));
+        // D13: the next poll ends the outage, and members then have 10 s to object.
+        assertThat(pods.timeOf(() -> pods.await(Duration.ofSeconds(13), "the restart", () -> next.serves(SHARED))))
+                .isGreaterThanOrEqualTo(Duration.ofSeconds(10));
         assertThat(next.call(() -> SharedState.join(next.node).map("m").get("k")))
                 .isEqualTo("v");
     }
