@@ -45,10 +45,19 @@ class ReplayTest {
     @Tag(Tier.EXTENDED)
     @ValueSource(strings = {"outages", "slow spells", "visits"})
     void shouldKeepEqualVersionsOnRoughTraffic(String kind) {
-        Trace trace = Trace.generate(kind, Long.getLong("replay.seed", 1));
+        long seed = Long.getLong("replay.seed", 1);
         int switches = Integer.getInteger("replay.switches", Repetitions.of(10, 200));
+        int played = 0;
+        int count = 0;
 
-        assertThat(rolledBack(kind, trace, "equal", switches)).isLessThanOrEqualTo(switches / 100);
+        // An outage that begins with a switch must roll it back. One trace has too few outages to show that rate.
+        for (int i = 0; i < 5; i++) {
+            Trace trace = Trace.generate(kind, seed + i);
+            played += trace.moments(switches).size();
+            count += rolledBack(kind, trace, "equal", switches);
+        }
+
+        assertThat(count).isLessThanOrEqualTo(played / 100);
     }
 
     @Test
