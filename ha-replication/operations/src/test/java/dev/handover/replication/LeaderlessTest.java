@@ -87,6 +87,7 @@ class LeaderlessTest {
         log.addAppender(lines);
         try {
             Await.get(b.node().prepareClose(LONG));
+            sleep(Duration.ofMillis(100)); // until the announcement arrives, the leader would hand over to this node
             stop("a");
             Await.until("it reports no leader", () -> b.log().status().leaderless() != null);
         } finally {
