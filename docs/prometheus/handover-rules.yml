@@ -18,6 +18,14 @@ groups:
         annotations:
           summary: "replicas of {{ $labels.group }} differ, as its leader {{ $labels.node }} has found"
           remedy: "Read the leader's log, which names the replicas and the entries. See docs/operations/runbook.md#replicas-that-differ"
+      - alert: HandoverSnapshotsFailing
+        expr: (increase(handover_snapshots_steps_total{step="taking_failed"}[15m]) >= 2 unless ignoring (step) increase(handover_snapshots_steps_total{step="taken"}[15m]) > 0) or (increase(handover_snapshots_steps_total{step="taking_failed"}[3h]) >= 2 unless ignoring (step) increase(handover_snapshots_steps_total{step="taken"}[3h]) > 0)
+        for: 0s
+        labels:
+          severity: warning
+        annotations:
+          summary: "snapshots of {{ $labels.group }} keep failing on {{ $labels.node }}, so its log grows"
+          remedy: "Read the node's log, which has the exception. See docs/operations/runbook.md#snapshots-keep-failing"
       - alert: HandoverLeaderStalled
         expr: handover_stalled == 1
         for: 0s

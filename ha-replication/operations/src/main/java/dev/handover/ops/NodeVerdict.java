@@ -60,6 +60,10 @@ final class NodeVerdict implements AutoCloseable {
     private record Difference(Finding finding, long nanos) {}
 
     private final Map<GroupId, Difference> differences = new ConcurrentSkipListMap<>();
+
+    /** The groups whose last snapshot has failed, with the cause from the second failure in a row. */
+    private final Map<GroupId, String> failedSnapshots = new ConcurrentSkipListMap<>();
+
     private final HaNode node;
     private final Environment environment;
     private final Profiles profiles;
@@ -105,12 +109,18 @@ final class NodeVerdict implements AutoCloseable {
         }
     }
 
-    /** Notes that replicas differ, which only an event reports. */
+    /** Notes that replicas differ or snapshots fail, which only events report. */
     void accept(HaEvent event) {
         if (event instanceof HaEvent.ReplicasDiffer differ) {
             String title = "Replicas of group " + differ.group() + " have differed within the last hour";
             Finding finding = new Finding(Kind.CRITICAL, node.id(), title, "", differ.explained(), 0);
             differences.put(differ.group(), new Difference(finding, environment.nanoTime()));
+        } else if (event instanceof HaEvent.Snapshot snapshot) {
+            if (snapshot.step() == HaEvent.SnapshotStep.TAKEN) {
+                failedSnapshots.remove(snapshot.group());
+            } else if (snapshot.step() == HaEvent.SnapshotStep.TAKING_FAILED) {
+                failedSnapshots.merge(snapshot.group(), "", (earlier, none) -> snapshot.detail());
+            }
         }
     }
 
@@ -119,6 +129,14 @@ final class NodeVerdict implements AutoCloseable {
         differences.values().removeIf(one -> environment.nanoTime() - one.nanos() > DIFFERENCE_NANOS);
         List<Finding> findings = new ArrayList<>(present);
         differences.values().forEach(one -> findings.add(one.finding()));
+        failedSnapshots.forEach((group, cause) -> {
+            if (!cause.isEmpty() && node.log(group).isPresent()) {
+                String title = "Snapshots of group " + group + " keep failing";
+                String remedy =
+                        "Correct the state machine or the disk. Until then, the log grows and starts take longer.";
+                findings.add(new Finding(Kind.WARNING, node.id(), title, cause, remedy, 0));
+            }
+        });
         Map<List<Object>, Finding> before = lastSeen;
         Map<List<Object>, Finding> steady = new LinkedHashMap<>();
         for (Finding one : findings) {

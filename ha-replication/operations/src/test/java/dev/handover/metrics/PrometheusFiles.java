@@ -1,6 +1,7 @@
 package dev.handover.metrics;
 
 import dev.handover.ProjectFiles;
+import dev.handover.event.HaEvent.SnapshotStep;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.prometheusmetrics.PrometheusNamingConvention;
 import java.nio.file.Path;
@@ -60,6 +61,9 @@ final class PrometheusFiles {
         String cluster = " by (cluster, namespace, job, group) ";
         String jobs = " by (cluster, namespace, job, leadership, method) ";
         String nodes = " by (cluster, namespace, job) ";
+        String snapshots = "increase(" + name(HandoverMeter.SNAPSHOTS) + "{step=\"";
+        String failingSnapshots = "(" + snapshots + HandoverMeter.tag(SnapshotStep.TAKING_FAILED)
+                + "\"}[%1$s]) >= 2 unless ignoring (step) " + snapshots + "taken\"}[%1$s]) > 0)";
         // with an odd number of voters: above 0 if most of them are missing, and -1 if one more would be too many
         String spare = "(2 * " + name(HandoverMeter.VOTERS_MISSING) + " - " + name(HandoverMeter.VOTERS) + ")";
         return List.of(
@@ -83,6 +87,14 @@ final class PrometheusFiles {
                         "replicas of {{ $labels.group }} differ, as its leader {{ $labels.node }} has found",
                         "Read the leader's log, which names the replicas and the entries. See "
                                 + "docs/operations/runbook.md#replicas-that-differ"),
+                new Alert(
+                        "HandoverSnapshotsFailing",
+                        "Several snapshots of a replica have failed, and none has succeeded, within 15 minutes or 3 hours.",
+                        failingSnapshots.formatted("15m") + " or " + failingSnapshots.formatted("3h"),
+                        "0s",
+                        "warning",
+                        "snapshots of {{ $labels.group }} keep failing on {{ $labels.node }}, so its log grows",
+                        "Read the node's log, which has the exception. See docs/operations/runbook.md#snapshots-keep-failing"),
                 new Alert(
                         "HandoverLeaderStalled",
                         "A leader can commit nothing. Its disk hangs, or an in-sync replica does not answer "

@@ -1,6 +1,7 @@
 package dev.handover.metrics;
 
 import dev.handover.Tier;
+import dev.handover.event.HaEvent.SnapshotStep;
 import dev.handover.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,6 +64,17 @@ class PrometheusSettingsTest {
         rings("9m", "HandoverArchiveBehind", 0);
         rings("12m", "HandoverArchiveBehind", 2);
         rings("17m", "HandoverArchiveBehind", 3);
+        check();
+    }
+
+    @Test
+    void shouldRingOnlyForSnapshotsThatKeepFailing() throws IOException {
+        String failed = ",step=\"" + HandoverMeter.tag(SnapshotStep.TAKING_FAILED) + "\"";
+        series(HandoverMeter.SNAPSHOTS, "group=\"broken\"" + failed, "0x59 1x59 2x59");
+        series(HandoverMeter.SNAPSHOTS, "group=\"broken\",step=\"taken\"", "0x150 1x29");
+        rings("70m", "HandoverSnapshotsFailing", 0);
+        rings("130m", "HandoverSnapshotsFailing", 1);
+        rings("160m", "HandoverSnapshotsFailing", 0);
         check();
     }
 

@@ -11,6 +11,7 @@ import dev.handover.ops.OpsVerdict;
 import dev.handover.ops.OpsVerdict.Problem;
 import dev.handover.ops.OpsVerdict.State;
 import dev.handover.testkit.internal.database.SimulatedDatabase;
+import java.io.DataOutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
@@ -205,6 +206,34 @@ class VerdictTest {
             return urgent(verdict).stream()
                     .anyMatch(problem -> problem.title().startsWith("Replicas of group orders have differed"));
         });
+    }
+
+    @Test
+    void shouldSayThatSnapshotsKeepFailingUntilOneSucceeds() {
+        AtomicInteger attempts = new AtomicInteger();
+        cluster.voters = null;
+        cluster.machines = name -> new StateMachine() {
+            @Override
+            public byte[] apply(Command command) {
+                return new byte[0];
+            }
+
+            @Override
+            public StateSnapshot snapshot() {
+                String text = "x".repeat(attempts.incrementAndGet() <= 2 ? 70_000 : 1);
+                return (StateSnapshot.Handle) out -> new DataOutputStream(out).writeUTF(text);
+            }
+        };
+        startHealthy("a", "b");
+        for (boolean warns : List.of(false, true, false)) {
+            cluster.running.get("a").node().log(ORDERS).orElseThrow().snapshot();
+            cluster.simulator.sleep(Duration.ofSeconds(15));
+            cluster.await(
+                    "b",
+                    verdict -> warns
+                            == urgent(verdict).stream().anyMatch(problem -> problem.title()
+                                    .startsWith("Snapshots of group orders keep failing")));
+        }
     }
 
     @Test
