@@ -191,7 +191,8 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
     }
 
     /**
-     * Checks that the threads of the protocol and of the state machines still process tasks.
+     * Checks that the threads of the protocol and of the state machines still process tasks. A restore counts as long
+     * as it has read from its snapshot within the last 10 s.
      *
      * @return completes at once if they do, and never if one of them hangs; fails if the node is closed
      */
@@ -199,7 +200,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
         CompletableFuture<Void> turned = new Answer<>(runtime.applier());
         Runnable last = () -> turned.complete(null);
         boolean posted = runtime.loop().tryRun(() -> {
-            if (!runtime.applier().tryRun(last)) {
+            if (!runtime.applier().whenAlive(last)) {
                 turned.completeExceptionally(closed());
             }
         });

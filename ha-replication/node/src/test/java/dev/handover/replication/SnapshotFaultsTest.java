@@ -4,9 +4,11 @@ import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.handover.Await;
 import dev.handover.Role;
+import dev.handover.TestEnvironment;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.SnapshotStep;
 import dev.handover.replication.TestCluster.Running;
@@ -14,10 +16,14 @@ import dev.handover.replication.storage.FaultyDisk;
 import dev.handover.replication.storage.FaultyDisk.Operation;
 import dev.handover.replication.storage.StorageOptions;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -123,6 +129,35 @@ class SnapshotFaultsTest {
     @Test
     void shouldLoseOnlyTheSnapshotWhenItsNameCannotBeForced() throws Exception {
         shouldLoseOnlyTheSnapshot("/snapshots", Operation.FORCE, "forcing the directory ", "/snapshots failed: ");
+    }
+
+    @Test
+    void shouldBeAliveOnlyWhileARestoreMakesProgress() throws Exception {
+        Running a = start("a");
+        submit(a, 400);
+        a.log().snapshot().get(20, TimeUnit.SECONDS);
+        cluster.crash("a");
+        AtomicInteger reads = new AtomicInteger();
+        cluster.machines = () -> new TestCluster.SnapshotJournal() {
+            @Override
+            public void restore(InputStream in) throws IOException {
+                while (in.readNBytes(100_000).length > 0) {
+                    assertDoesNotThrow(() -> TestEnvironment.current()
+                            .sleep(Duration.ofSeconds(reads.incrementAndGet() == 7 ? 30 : 5)
+                                    .toNanos()));
+                }
+            }
+        };
+        HaNode node = cluster.start("a").node();
+        for (int read = 1; read <= 7; read++) {
+            int awaited = read;
+            Await.until("the next read", () -> reads.get() == awaited);
+            node.alive().get(1, TimeUnit.SECONDS);
+        }
+        assertDoesNotThrow(
+                () -> TestEnvironment.current().sleep(Duration.ofSeconds(11).toNanos()));
+        assertThatThrownBy(() -> node.alive().get(5, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+        node.alive().get(60, TimeUnit.SECONDS);
     }
 
     // ---- installed

@@ -25,6 +25,7 @@ public final class Applier extends Worker implements Answer.Source {
     private static final Logger LOG = Loggers.of(Applier.class);
 
     private static final long MISTAKE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long STALLED_RESTORE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** A request to the applier, which is refused if the applier is blocked until the deadline. */
     public interface Question {
@@ -111,6 +112,7 @@ public final class Applier extends Worker implements Answer.Source {
     private volatile @Nullable Results giving;
 
     private volatile boolean mayTakeLong;
+    private volatile long restoreAdvancedNanos;
     private volatile long mistakeLoggedNanos = environment.nanoTime() - MISTAKE_EVERY_NANOS - 1;
 
     /** The last results that {@link #offloadResults} has passed to other threads. Used only by its caller. */
@@ -199,6 +201,23 @@ public final class Applier extends Worker implements Answer.Source {
 
     public void mayTakeLong(boolean value) {
         mayTakeLong = value;
+    }
+
+    /** Notes that a restore has made progress. */
+    public void restoreAdvanced() {
+        restoreAdvancedNanos = environment.nanoTime();
+    }
+
+    /**
+     * Runs the task as soon as this thread is seen to work: in its turn, or on another thread while a restore makes
+     * progress. Returns false if this thread has ended.
+     */
+    public boolean whenAlive(Runnable task) {
+        if (mayTakeLong && environment.nanoTime() - restoreAdvancedNanos < STALLED_RESTORE_NANOS) {
+            spare.run(task);
+            return true;
+        }
+        return tryRun(task);
     }
 
     /** Returns whether callers' futures complete on the calling thread. */

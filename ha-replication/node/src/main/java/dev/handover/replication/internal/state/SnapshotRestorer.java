@@ -92,7 +92,10 @@ public final class SnapshotRestorer {
         Applier applier = replica.node().applier();
         applier.mayTakeLong(true);
         try (SnapshotSource source = store.snapshots().open(info)) {
-            Sessions sessions = SnapshotContent.restore(source, machine, outbox, newer, progress::at);
+            Sessions sessions = SnapshotContent.restore(source, machine, outbox, newer, position -> {
+                applier.restoreAdvanced();
+                progress.at(position);
+            });
             LOG.info(
                     "{} restored the snapshot at index {}, {} bytes, in {} ms",
                     replica.label(),
@@ -145,11 +148,18 @@ public final class SnapshotRestorer {
         Progress progress =
                 new Progress(replica.environment(), replica.label() + " applies the log again: index", after, upTo);
         long next = after + 1;
-        while (next <= upTo) {
-            List<LogEntry> entries = store.read(next, upTo, READ_BYTES);
-            entries.forEach(replay);
-            next += entries.size();
-            progress.at(next - 1);
+        Applier applier = replica.node().applier();
+        applier.mayTakeLong(true);
+        try {
+            while (next <= upTo) {
+                List<LogEntry> entries = store.read(next, upTo, READ_BYTES);
+                entries.forEach(replay);
+                next += entries.size();
+                applier.restoreAdvanced();
+                progress.at(next - 1);
+            }
+        } finally {
+            applier.mayTakeLong(false);
         }
     }
 
