@@ -380,7 +380,9 @@ public sealed interface HaEvent {
                             : "their states are different after the same commands")
                     + ", in the entries from index " + first + " to " + last
                     + ". Either the state machine depends on more than its commands, such as the time, random "
-                    + "numbers or the order of a hash table, or the nodes run different releases of the application";
+                    + "numbers or the order of a hash table, or snapshot and restore lose a part of the state, or the"
+                    + " nodes run different releases of the application. If a release changes answers or digests on"
+                    + " purpose, override implementationVersion() with a new value";
         }
     }
 

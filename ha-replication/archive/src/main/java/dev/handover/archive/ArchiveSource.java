@@ -2,6 +2,7 @@ package dev.handover.archive;
 
 import dev.handover.Configuration;
 import dev.handover.GroupId;
+import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.storage.SnapshotStore;
@@ -49,6 +50,16 @@ public interface ArchiveSource {
 
     /** Returns the snapshots of the replica. */
     SnapshotStore snapshots();
+
+    /** Returns whether its snapshots may be archived. Those of a release on trial may be wrong or unreadable. */
+    default boolean hasTrustedState() {
+        return true;
+    }
+
+    /** Returns the nodes of the established release while several releases run; otherwise none. They upload first. */
+    default List<NodeId> keepers() {
+        return List.of();
+    }
 
     /** Returns the ids of the nodes of the other site, separated by commas; empty if there is none. */
     default String otherSite() {

@@ -76,7 +76,7 @@ import org.jspecify.annotations.Nullable;
 public final class HaNode implements AutoCloseable, Continuity.Source {
     static {
         OpsChannels.install(node -> node.runtime.peers().operations());
-        NodeVetoes.install(node -> node.runtime.vetoes());
+        NodeVetoes.install(node -> node.runtime.vetoes(), node -> node.runtime.wantedVersions());
         NodeEnvironments.install(node -> node.runtime.environment());
         NodeJobPorts.install(node -> node.runtime.shutdown().jobs());
         NodeParts.install(node -> node.runtime.shutdown().parts());

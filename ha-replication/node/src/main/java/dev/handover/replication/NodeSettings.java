@@ -57,6 +57,7 @@ abstract class NodeSettings {
     long maxPendingBytes = 64L << 20;
     long snapshotBytes = 256L << 20;
     Duration snapshotInterval = Duration.ofHours(1);
+    String acceptedDifference = "";
     long snapshotMarginBytes = 256L << 20;
     long snapshotMarginEntries = ProtocolOptions.defaults().snapshotMarginEntries();
     int maxFeatureLevel = FeatureLevels.SHARED_STATE;
@@ -570,6 +571,16 @@ abstract class NodeSettings {
     }
 
     /**
+     * Lets this node's state machines differ from those of one build of the application, such as a faulty release that
+     * this one replaces; default empty, for none. A replica that stops because of a difference logs the value. Other
+     * builds are still compared.
+     */
+    public HaNode.Builder acceptDifferenceFrom(String build) {
+        acceptedDifference = build.strip();
+        return self();
+    }
+
+    /**
      * Sets how many entries before the newest snapshot stay in the log, for replicas that were away for a while;
      * default 65,536. Entries after the previous snapshot are always kept. Too small: such replicas receive the
      * whole state; too big: the log uses more of the disk.
@@ -706,7 +717,8 @@ abstract class NodeSettings {
                 transferWhenSlow,
                 recordFailovers,
                 continuityTargets,
-                persistence.resolve(layout.disposable, table));
+                persistence.resolve(layout.disposable, table),
+                acceptedDifference);
     }
 
     /** Returns the size of messages with several entries or commands, which must fit into the transport's frames. */

@@ -60,7 +60,8 @@ public interface StateMachine {
     /**
      * Returns a digest of the whole state, by which replicas with different states are found. Empty, the default, if
      * only answers are to be compared. Equal states must have equal digests on every replica. It is called about every
-     * 256 entries, and when there are no more commands, so update the digest with each command instead of reading the
+     * 256 entries, and a few times a second while there are commands, so
+     * update the digest with each command instead of reading the
      * whole state. If it throws, this is logged, and it is not called again.
      */
     default OptionalLong stateDigest() {
@@ -68,9 +69,11 @@ public interface StateMachine {
     }
 
     /**
-     * Returns the release of this implementation. Answers and digests are compared only between replicas of the same
-     * release, because another one may answer differently. The default is the {@code Implementation-Version} in the
-     * manifest of the class's jar, and empty if there is none.
+     * Returns the release of this implementation. The default is the {@code Implementation-Version} in the manifest of
+     * the class's jar, and empty if there is none.
+     *
+     * <p>Override it with a new value to declare that answers or digests change, so that this difference from the
+     * previous release is not reported. Both releases must still accept and reject the same commands.
      */
     default String implementationVersion() {
         Package own = getClass().getPackage();

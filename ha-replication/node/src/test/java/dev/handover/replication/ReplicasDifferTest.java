@@ -5,13 +5,14 @@ import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.CommandRejectedException;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.Difference;
 import dev.handover.replication.TestCluster.Running;
-import dev.handover.replication.internal.state.AnswerComparison;
+import dev.handover.replication.internal.comparison.Results;
 import dev.handover.replication.storage.StorageOptions;
 import java.io.IOException;
 import java.io.InputStream;
@@ -117,7 +118,7 @@ class ReplicasDifferTest {
         Await.until("the leader finds it", () -> !found(a).isEmpty());
         HaEvent.ReplicasDiffer differ = found(a).get(0);
         assertThat(differ.other().value()).isEqualTo("b");
-        assertThat(differ.last() - differ.first()).isLessThan(AnswerComparison.WINDOW);
+        assertThat(differ.last() - differ.first()).isLessThan(Results.WINDOW);
     }
 
     @Test
@@ -125,7 +126,7 @@ class ReplicasDifferTest {
         cluster.machines = () -> new Counting() {
             @Override
             public OptionalLong stateDigest() {
-                return OptionalLong.of(number == 2 ? state + 1 : state);
+                return OptionalLong.of(number == 2 && state > 0 ? state + 1 : state);
             }
         };
         cluster.startInSync("a", "b", "c");
@@ -137,7 +138,7 @@ class ReplicasDifferTest {
     }
 
     @Test
-    void shouldCompareNothingBetweenReleases() throws Exception {
+    void shouldNotReportTheAnswersOfADeclaredRelease() throws Exception {
         cluster.machines = () -> new Counting() {
             @Override
             public byte[] apply(Command command) {
@@ -155,22 +156,47 @@ class ReplicasDifferTest {
         assertComparedWithoutAFinding();
     }
 
+    @Test
+    void shouldFindOneRejectionAtTheEndOfALongReplay() throws Exception {
+        cluster.machines = Counting::new;
+        cluster.startInSync("a");
+        for (int from = 0; from < 30_000; from += 10_000) {
+            submit("a", from, from + 10_000);
+        }
+        cluster.machines = () -> new Counting() {
+            @Override
+            public byte[] apply(Command command) {
+                if (text(command.payload()).equals("c29000")) {
+                    throw new CommandRejectedException("no longer allowed");
+                }
+                return super.apply(command);
+            }
+
+            @Override
+            public String implementationVersion() {
+                return "2";
+            }
+        };
+        assertThatThrownBy(() -> cluster.start("b").log().awaitInSync(LONG).get(30, TimeUnit.SECONDS))
+                .hasMessageContaining("on node b rejects the command at index 2900");
+    }
+
     /** The leader has gone on comparing, and nobody has found anything. */
     private void assertComparedWithoutAFinding() throws Exception {
         String leader =
                 cluster.store.configuration(GROUP).orElseThrow().leader().node().value();
-        AnswerComparison comparison = cluster.running
-                .get(leader)
-                .node()
-                .runtime()
-                .replica(GROUP)
-                .appliedState()
-                .comparison();
-        int before = comparison.compared();
-        for (int i = 0; i < 4; i++) {
-            submit(leader, 0, AnswerComparison.WINDOW);
-        }
-        Await.until("followers are compared", () -> comparison.compared() >= before + 3);
+        submit(leader, 0, 4 * Results.WINDOW);
+        long last = cluster.running.get(leader).log().status().appliedIndex();
+        cluster.running.forEach((id, node) -> Await.until(
+                "followers are compared",
+                () -> id.equals(leader)
+                        || node.node()
+                                        .runtime()
+                                        .replica(GROUP)
+                                        .appliedState()
+                                        .comparison()
+                                        .checkedIndex()
+                                >= last));
         for (Running node : cluster.running.values()) {
             assertThat(found(node)).isEmpty();
         }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.replication.internal.calls.MarkedAnswer;
 import dev.handover.replication.internal.calls.OversizedReply;
 import dev.handover.replication.internal.node.AdminText;
-import dev.handover.replication.internal.state.AnswerComparison;
 import dev.handover.replication.protocol.Message.Reply;
 import dev.handover.replication.protocol.Message.Status;
 import org.junit.jupiter.api.Test;
@@ -19,7 +18,7 @@ class TooLargeAnswersTest {
 
         Reply replacement = OversizedReply.of(original, 5);
 
-        assertThat(replacement.tag()).isNotIn(tag, AnswerComparison.TAG);
+        assertThat(replacement.tag()).isNotIn(tag, -1);
         assertThat(OversizedReply.is(original)).isFalse();
         assertThat(OversizedReply.tagOf(replacement)).isEqualTo(tag);
         assertThat(OversizedReply.exception("[g b]", replacement))

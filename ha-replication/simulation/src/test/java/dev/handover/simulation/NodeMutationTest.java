@@ -45,6 +45,7 @@ class NodeMutationTest {
         return Stream.of(
                         SharedStateMutations.ALL,
                         SiteMutations.ALL,
+                        ComparisonMutations.ALL,
                         OperatorMutations.ALL,
                         DisposableMutations.ALL,
                         JobMutations.ALL)
@@ -130,7 +131,9 @@ class NodeMutationTest {
 
     /** Returns whether its simulation is no {@link World}. Those take longer, and each seed has all their events. */
     private static boolean hasOwnWorld(NodeMutation mutation) {
-        return mutation.needs() == JobCalendar.class || mutation.needs() == HarmlessEvents.class;
+        return mutation.needs() == JobCalendar.class
+                || mutation.needs() == ReleaseStory.class
+                || mutation.needs() == HarmlessEvents.class;
     }
 
     /** Seeds are negative for a procedure that needs disposable instances. */
@@ -139,7 +142,8 @@ class NodeMutationTest {
                         || Procedures.needsDatabase(mutation.needs().getName())
                 ? -1
                 : 1;
-        return LongStream.rangeClosed(1, hasOwnWorld(mutation) ? Math.min(SEEDS, 10) : SEEDS)
+        int ofOwnWorld = mutation.needs() == ReleaseStory.class ? 2 * ReleaseStory.ROUND : 10;
+        return LongStream.rangeClosed(1, hasOwnWorld(mutation) ? Math.min(SEEDS, ofOwnWorld) : SEEDS)
                 .mapToObj(number -> String.valueOf(sign * number))
                 .toList();
     }

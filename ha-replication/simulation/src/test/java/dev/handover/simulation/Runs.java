@@ -69,6 +69,8 @@ public final class Runs {
     public static String failureOf(long seed, String className) {
         if (className.equals(JobCalendar.class.getName())) {
             return JobCalendar.failureOf(seed);
+        } else if (className.equals(ReleaseStory.class.getName())) {
+            return ReleaseStory.failureOf(seed);
         }
         boolean isHarmless = className.equals(HarmlessEvents.class.getName());
         try (World world = new World(seed)) {

@@ -580,7 +580,9 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
         HaNode node = builder.start();
         node.events().subscribe(event -> {
             if (event instanceof HaEvent.ReplicasDiffer differ) { // which includes the messages of outboxes
-                comparison.report(differ.toString());
+                String what = differ.what() == HaEvent.Difference.STATE ? "state" : "answer";
+                comparison.report(
+                        differ.other() + " has another " + what + " than " + name + " by index " + differ.last());
             }
         });
         Member<M> member;

@@ -212,6 +212,17 @@ final class Checks {
         return left;
     }
 
+    /** Returns how the state machines of the two versions differ, to end a reason; empty if they do not. */
+    static String difference(Switching current, Evidence evidence) {
+        return evidence.reports().values().stream()
+                .filter(report -> report.takesPartIn(current))
+                .map(InstanceReport::gate)
+                .filter(gate -> gate.isDone() && !gate.detail().isEmpty())
+                .map(gate -> "; " + gate.detail())
+                .findFirst()
+                .orElse("");
+    }
+
     /** Participants whose task has failed. */
     static List<String> failed(
             Switching current, Evidence evidence, Function<InstanceReport, InstanceReport.Task> task) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param switchId the switch in which it takes part; null if none. The following values are about that switch
  * @param applied what it has applied of each group, while the switch is prepared
  * @param warm result of its warm-up
- * @param gate whether it is ready
+ * @param gate whether it is ready. If it is, the detail says how its state machines differ from another release
  * @param drain result of its drain
  * @param before its traffic before the switch
  * @param since its traffic since the beginning of the bake time

@@ -5,6 +5,8 @@ import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.internal.NodeColours;
+import dev.handover.replication.internal.NodeVetoes;
+import dev.handover.replication.internal.context.WantedVersions;
 import dev.handover.replication.protocol.FeatureLevels;
 import dev.handover.takeover.bluegreen.InstanceReport.Task;
 import dev.handover.takeover.bluegreen.InstanceReport.Vitals;
@@ -166,6 +168,7 @@ final class Participant {
             publish();
             return;
         }
+        shareWantedVersion(record.versions().wanted(), covered);
         Switching current = record.open();
         levelHeld.apply(covered, current != null && current.mayGoBack() && !allReadEverything(current, evidence));
         hooks.tick();
@@ -185,6 +188,14 @@ final class Participant {
         }
         takePart(record, current);
         publish();
+    }
+
+    /** Lets the comparison of state machines know which release must never be stopped. */
+    private void shareWantedVersion(Release wanted, List<ReplicatedLog> covered) {
+        boolean hasColour = wanted.colour().equals(instance.colour());
+        int rank = wanted.includes(instance.colour(), instance.version()) ? 2 : hasColour ? 1 : 0;
+        WantedVersions.View view = new WantedVersions.View(wanted.toString().hashCode(), rank);
+        covered.forEach(log -> NodeVetoes.wantedVersions(instance.node()).set(log.group(), view));
     }
 
     private void takePart(SwitchRecord record, Switching current) {
@@ -325,9 +336,11 @@ final class Participant {
     }
 
     private void gate(Switching current, boolean countsBreakers) {
-        askReadiness(
-                countsBreakers,
-                answer -> ended(current, with(report.applied(), report.warm(), answer, report.drain())));
+        askReadiness(countsBreakers, answer -> {
+            String difference = NodeVetoes.wantedVersions(instance.node()).difference(instance.claim()::covers);
+            Task gate = answer.isDone() ? new Task(answer.state(), difference) : answer;
+            ended(current, with(report.applied(), report.warm(), gate, report.drain()));
+        });
     }
 
     private void askReadiness(boolean countsBreakers, Consumer<Task> result) {

@@ -337,7 +337,8 @@ final class SwitchCore {
         }
 
         private Decision to(Switching from, SwitchStep next, String why) {
-            return new Decision(record.with(from.at(next, why), evidence), "");
+            String difference = next == COMMITTED || next == REHEARSED ? Checks.difference(from, evidence) : "";
+            return new Decision(record.with(from.at(next, why + difference), evidence), "");
         }
     }
 

@@ -52,10 +52,14 @@ final class Repair {
      */
     @Nullable
     SnapshotInfo newestSnapshot() {
-        List<SnapshotInfo> own = source.snapshots().list();
+        List<SnapshotInfo> own = trustedSnapshots();
         Configuration now = source.configuration(); // after the list, which may have a snapshot of the next history
         boolean isPresent = now != null && now.lineage().equals(history.lineage());
         return !own.isEmpty() && (isPresent || own.get(0).lineage().equals(history.lineage())) ? own.get(0) : null;
+    }
+
+    private List<SnapshotInfo> trustedSnapshots() {
+        return source.hasTrustedState() ? source.snapshots().list() : List.of();
     }
 
     /**
@@ -74,7 +78,7 @@ final class Repair {
 
     /** Archives again those snapshots among the lost objects that this replica has. */
     void replaceSnapshots(List<Stored> lost) throws IOException {
-        for (SnapshotInfo info : source.snapshots().list()) {
+        for (SnapshotInfo info : trustedSnapshots()) {
             long index = info.position().index();
             boolean wanted = lost.stream()
                     .anyMatch(one ->

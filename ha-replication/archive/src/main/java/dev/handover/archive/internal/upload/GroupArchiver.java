@@ -1,6 +1,7 @@
 package dev.handover.archive.internal.upload;
 
 import dev.handover.Configuration;
+import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveSource;
@@ -20,6 +21,8 @@ import dev.handover.internal.Environment;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * see no progress: the responsible node may not reach the store, or have no archive configured. If two nodes upload,
  * objects overlap, which does no harm. A node that lacks the next entry lets the others upload first ({@link
  * GapDelay}).
+ *
+ * <p>While several releases run, the established one comes first, because the uploader also archives its snapshots.
  *
  * <p>Disposable nodes wait much less ({@link UploadTimes}). After each change of the configuration, all of them upload
  * what is missing, because the next uploader may have joined with a snapshot and lack these entries.
@@ -363,15 +368,11 @@ public final class GroupArchiver implements UploadProgress {
 
     /** Place among those who may upload; 0 uploads. */
     private int rank(Configuration configuration) {
-        int followers = 0;
-        int before = 0;
-        for (ReplicaId replica : configuration.inSync()) {
-            if (!replica.equals(configuration.leader())) {
-                followers++;
-                before += replica.compareTo(source.self()) < 0 ? 1 : 0;
-            }
-        }
-        return configuration.leader().equals(source.self()) ? followers : before;
+        List<NodeId> keepers = source.keepers();
+        Comparator<ReplicaId> order = Comparator.comparing((ReplicaId replica) -> !keepers.contains(replica.node()))
+                .thenComparing(configuration.leader()::equals)
+                .thenComparing(Comparator.naturalOrder());
+        return configuration.inSync().stream().sorted(order).toList().indexOf(source.self());
     }
 
     private long upload(ActiveUpload current, Configuration configuration, Pace now) throws IOException {

@@ -61,6 +61,12 @@ public interface NodeContext {
     /** Returns the nodes to which there are connections. */
     List<NodeId> connected();
 
+    /** Returns the last known announcement of that node. */
+    @Nullable
+    Member memberOf(NodeId peer);
+
+    WantedVersions wantedVersions();
+
     /** Returns what finds histories of a group on other nodes. */
     HistorySearch histories();
 

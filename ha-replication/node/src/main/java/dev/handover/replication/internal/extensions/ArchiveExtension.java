@@ -121,6 +121,7 @@ public final class ArchiveExtension implements NodeExtension {
         NewestEntries newest = new NewestEntries();
         archiver.add(new ArchivedReplica(
                 replica,
+                replica.appliedState(),
                 node.configurationStore(),
                 newest,
                 replica.board()::commitIndex,

@@ -12,6 +12,7 @@ import dev.handover.internal.Environment;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.replica.CommittedEntries;
 import dev.handover.replication.internal.settings.OtherSite;
+import dev.handover.replication.internal.state.GroupApplier;
 import dev.handover.replication.internal.values.Standing;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.register.GroupRecord;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class ArchivedReplica implements ArchiveSource, UploadProgress.Receiver {
 
     private final ReplicaContext replica;
+    private final GroupApplier state;
     private final ConfigurationStore configurations;
     private final NewestEntries newest;
     private final LongSupplier commitIndex;
@@ -40,6 +42,7 @@ final class ArchivedReplica implements ArchiveSource, UploadProgress.Receiver {
 
     ArchivedReplica(
             ReplicaContext replica,
+            GroupApplier state,
             ConfigurationStore configurations,
             NewestEntries newest,
             LongSupplier commitIndex,
@@ -47,6 +50,7 @@ final class ArchivedReplica implements ArchiveSource, UploadProgress.Receiver {
             UploadProgress.Receiver receiver) {
         this.receiver = receiver;
         this.replica = replica;
+        this.state = state;
         this.configurations = configurations;
         this.newest = newest;
         this.commitIndex = commitIndex;
@@ -98,6 +102,16 @@ final class ArchivedReplica implements ArchiveSource, UploadProgress.Receiver {
     @Override
     public SnapshotStore snapshots() {
         return replica.store().snapshots();
+    }
+
+    @Override
+    public boolean hasTrustedState() {
+        return state.hasTrustedState();
+    }
+
+    @Override
+    public List<NodeId> keepers() {
+        return state.comparison().keepers();
     }
 
     @Override

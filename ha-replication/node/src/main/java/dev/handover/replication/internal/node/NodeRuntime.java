@@ -9,6 +9,7 @@ import dev.handover.event.EventBus;
 import dev.handover.internal.Environment;
 import dev.handover.replication.internal.calls.Applier;
 import dev.handover.replication.internal.context.AnswerObserver;
+import dev.handover.replication.internal.context.WantedVersions;
 import dev.handover.replication.internal.disk.DiskWriter;
 import dev.handover.replication.internal.history.HistorySearch;
 import dev.handover.replication.internal.history.SitePeers;
@@ -86,6 +87,7 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
     private final Peers peers;
     private final Vetoes vetoes = new Vetoes(this::reportVetoes);
     private final CheckLog checkLog = new CheckLog();
+    private final WantedVersions wantedVersions = new WantedVersions();
     private volatile @Nullable LongSupplier wallClock;
     private volatile @Nullable AnswerObserver answerObserver;
 
@@ -389,6 +391,11 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
     @Override
     public Vetoes vetoes() {
         return vetoes;
+    }
+
+    @Override
+    public WantedVersions wantedVersions() {
+        return wantedVersions;
     }
 
     @Override

@@ -1,9 +1,7 @@
 package dev.handover.replication.internal.releases;
 
 import dev.handover.NodeId;
-import dev.handover.coordination.Member;
 import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
 
 /** What the checks of commands need of their node. Any thread. */
 public interface CheckHost {
@@ -13,10 +11,6 @@ public interface CheckHost {
 
     /** Returns the threads that decode the commands of other nodes. */
     Executor checkThreads();
-
-    /** Returns the last known announcement of that node. */
-    @Nullable
-    Member memberOf(NodeId peer);
 
     /** Returns whether that node's process is known to have ended. */
     boolean hasEnded(NodeId peer);

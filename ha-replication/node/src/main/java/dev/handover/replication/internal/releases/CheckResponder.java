@@ -75,8 +75,10 @@ public final class CheckResponder {
         }
     }
 
+    /** An announcement with several builds does not say which of them this group has. */
     public void greet(NodeId peer) {
-        if (check != null && !build.isAmong(Build.announcedBy(host.memberOf(peer), replica.group()))) {
+        if (check != null
+                && !build.fingerprint().equals(Build.announcedBy(replica.node().memberOf(peer), replica.group()))) {
             answer(peer, CheckMessage.GREETING, Map.of());
         }
     }

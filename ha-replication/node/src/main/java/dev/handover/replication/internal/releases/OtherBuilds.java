@@ -80,7 +80,7 @@ final class OtherBuilds {
         differing.clear();
         for (Iterator<Peer> all = peers.values().iterator(); all.hasNext(); ) {
             Peer peer = all.next();
-            Member member = host.memberOf(peer.node);
+            Member member = replica.node().memberOf(peer.node);
             if (!peer.hasReported) {
                 peer.fingerprints = Build.announcedBy(member, replica.group());
             }

@@ -502,8 +502,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
                 replica.news().notifyListeners();
             }
             applied.localReads().tick();
-            applied.comparison()
-                    .tick(nowNanos(), steps.appliedIndex(), core.role().leads());
+            applied.comparison().tick(nowNanos(), applied.appliedIndex());
         });
         replies.tick();
     }
@@ -540,7 +539,11 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
     @Override
     public boolean rests() {
         return shutdown.ended && replies.isEmpty()
-                || core.rests() && isQuiet() && !applied.localReads().hasWaiters() && replies.isEmpty();
+                || core.rests()
+                        && isQuiet()
+                        && !applied.localReads().hasWaiters()
+                        && replies.isEmpty()
+                        && applied.comparison().isSettled(applied.appliedIndex());
     }
 
     /** Returns whether no caller on this node waits for the event loop. */

@@ -7,10 +7,10 @@ import dev.handover.replication.internal.calls.Origin;
 import dev.handover.replication.internal.calls.OutboxAcknowledgement;
 import dev.handover.replication.internal.calls.PayloadHolds;
 import dev.handover.replication.internal.calls.Submission;
+import dev.handover.replication.internal.comparison.AnswerComparison;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.releases.CheckHost;
 import dev.handover.replication.internal.settings.NodeOptions;
-import dev.handover.replication.internal.state.AnswerComparison;
 import dev.handover.replication.internal.state.GroupApplier;
 import dev.handover.replication.protocol.Effect;
 import dev.handover.replication.protocol.Event;
@@ -89,7 +89,7 @@ public final class Requests {
                 batching.arrived(proposal.payload().length);
             }
         } else if (message instanceof Message.Replies replies && AnswerComparison.isIn(replies)) {
-            applied.comparison().received(from, replies.replies());
+            applied.comparison().received(from, replies);
         } else if (message instanceof Message.Replies replies && !ended) {
             for (Message.Reply reply : replies.replies()) {
                 commands.reply(from, reply);

@@ -27,10 +27,15 @@ public record NodeOptions(
         boolean transferWhenSlow,
         boolean recordsFailovers,
         Targets continuityTargets,
-        Persistence persistence) {
+        Persistence persistence,
+        String acceptedDifference) {
     private static final Duration FOR_EVER = Duration.ofDays(36_500);
 
     public NodeOptions {
+        if (!acceptedDifference.isEmpty() && !acceptedDifference.matches("[0-9a-f]{12}")) {
+            throw new IllegalArgumentException("acceptDifferenceFrom '" + acceptedDifference
+                    + "' is no build; use the 12 hexadecimal digits that the stopped replica has logged");
+        }
         if (cluster.isEmpty() || cluster.length() > 64) {
             throw new IllegalArgumentException(
                     "cluster '" + cluster + "' has " + cluster.length() + " characters; use 1 to 64");

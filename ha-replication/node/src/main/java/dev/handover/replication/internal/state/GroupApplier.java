@@ -15,6 +15,7 @@ import dev.handover.replication.internal.UndecodableCommand;
 import dev.handover.replication.internal.calls.MarkedAnswer;
 import dev.handover.replication.internal.calls.Origin;
 import dev.handover.replication.internal.calls.Submission;
+import dev.handover.replication.internal.comparison.AnswerComparison;
 import dev.handover.replication.internal.context.AnswerObserver;
 import dev.handover.replication.internal.context.ReadRequest;
 import dev.handover.replication.internal.context.ReplicaContext;
@@ -46,7 +47,7 @@ import org.slf4j.Logger;
  * Applies committed entries to the state machine and the sessions of a group, and answers them. Everything runs on
  * the applier thread, except for the methods that say otherwise.
  */
-public final class GroupApplier {
+public final class GroupApplier implements AnswerComparison.Owner {
     /** The replica whose state this is. */
     public interface Owner extends LocalReads.Owner {
         /**
@@ -59,6 +60,9 @@ public final class GroupApplier {
         void appliesNow(long index);
 
         void applicationFailed(String reason, Throwable cause);
+
+        /** Stops the replica, whose state differs from that of the others, which continue. */
+        void dismissed(String reason);
     }
 
     /** A command of this node whose session was unknown, or the opening of a session with its index. */
@@ -133,6 +137,7 @@ public final class GroupApplier {
     private final WaitingReads reads = new WaitingReads();
     private @Nullable HandoverException stopped;
     private boolean failed;
+    private volatile boolean isDismissed;
     private boolean warnedOfUnchecked;
     /** The entry on which the state machine threw an exception. */
     private volatile @Nullable SnapshotPosition failedOn;
@@ -152,7 +157,9 @@ public final class GroupApplier {
         restoring = new SnapshotRestorer(replica, stateMachine, outbox);
         restores = new PendingRestores(replica.node().applier());
         localReads = new LocalReads(replica, owner, this);
-        comparison = new AnswerComparison(replica, stateMachine, this::hasFailed);
+        StateMachine inner = stateMachine.unwrap();
+        boolean ofApplication = !(inner instanceof HostedStateMachine || inner instanceof NoStateMachine);
+        comparison = new AnswerComparison(replica, stateMachine, ofApplication, this);
         skipper = new EntrySkipper(replica);
         roles = new RoleCallbacks(this, stateMachine, outbox);
         release = stateMachine.implementationVersion();
@@ -266,7 +273,7 @@ public final class GroupApplier {
 
     private void begin(Sessions restored, SnapshotPosition at) {
         sessions = restored;
-        comparison.begin(at.index());
+        comparison.results().restored(at.index());
         position = at;
         appliedIndex = at.index();
         snapshots.restored(at.index());
@@ -292,6 +299,7 @@ public final class GroupApplier {
     }
 
     private byte @Nullable [] take(LogEntry entry) {
+        comparison.results().before(entry);
         if (skipper.isSkipped(entry)) {
             return skipper.skip(entry, sessions);
         }
@@ -368,6 +376,7 @@ public final class GroupApplier {
             if (entry.kind() == LogEntry.Kind.BARRIER) {
                 record(entry);
                 roles.barrierApplied(entry.epoch());
+                comparison.barrierApplied(entry);
             }
             Origin origin = waiting == null ? null : waiting[i];
             if (origin instanceof Submission submission) {
@@ -521,7 +530,7 @@ public final class GroupApplier {
      * Applies a command to the state machine. A rejection is returned as an answer; all other exceptions are thrown.
      */
     private byte[] apply(LogEntry entry) {
-        comparison.before(entry.index());
+
         outbox.applies(entry);
         byte[] result;
         try {
@@ -539,7 +548,7 @@ public final class GroupApplier {
                 }
                 warnOfUnchecked(entry);
             }
-            comparison.rejected();
+            comparison.results().rejected();
             outbox.takeBack();
             observe(entry, null);
             return MarkedAnswer.of(rejection);
@@ -549,8 +558,8 @@ public final class GroupApplier {
         if (result == null) { // possible: applications need not check for null
             throw new IllegalStateException("StateMachine.apply returned null; return an empty array for nothing");
         }
-        comparison.answered(result);
-        outbox.keep(comparison);
+        comparison.results().answered(result);
+        outbox.keep(comparison.results());
         byte[] own = isOwn ? result : Copies.of(result); // kept for repeated commands
         observe(entry, own);
         return MarkedAnswer.of(own);
@@ -594,6 +603,25 @@ public final class GroupApplier {
                 .position(begin);
     }
 
+    @Override
+    public boolean hasEnded() {
+        return failed || stopped != null;
+    }
+
+    @Override
+    public void dismiss(String reason) {
+        failed = true;
+        isDismissed = true;
+        readableIndex = -1;
+        snapshots.stop();
+        owner.dismissed(reason);
+    }
+
+    /** Returns whether other replicas may later depend on the snapshots of this one. Any thread. */
+    public boolean hasTrustedState() {
+        return !isDismissed && !comparison.isOnTrial();
+    }
+
     /** Stops applying, and has the replica stop itself. */
     void fail(String reason, Throwable cause) {
         failed = true;
@@ -614,7 +642,7 @@ public final class GroupApplier {
     public void read(long index, ReadRequest<?> read) {
         if (stopped != null) {
             read.fail(stopped);
-        } else if (index <= appliedIndex && !failed) {
+        } else if (index <= appliedIndex && !failed && (index == 0 || comparison.hasPassed())) {
             read.answer();
         } else {
             reads.add(index, read);
@@ -626,8 +654,9 @@ public final class GroupApplier {
         return !reads.isEmpty() || localReads.hasWaiters() || snapshots.hasAskers();
     }
 
-    private void answerReads() {
-        if (!failed) {
+    @Override
+    public void answerReads() {
+        if (!failed && comparison.hasPassed()) {
             reads.answerUpTo(appliedIndex);
         }
         localReads.applied();
@@ -651,6 +680,7 @@ public final class GroupApplier {
         readableIndex = -1;
         outbox.end();
         snapshots.stop();
+        comparison.releaseSnapshot();
         reads.fail(reason);
         localReads.stop(reason);
     }

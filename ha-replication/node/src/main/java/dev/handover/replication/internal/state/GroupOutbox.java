@@ -5,6 +5,7 @@ import dev.handover.replication.Outbox;
 import dev.handover.replication.Outbox.Message;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.calls.OutboxAcknowledgement;
+import dev.handover.replication.internal.comparison.Results;
 import dev.handover.replication.internal.outbox.OutboxDelivery;
 import dev.handover.replication.internal.outbox.OutboxParts;
 import dev.handover.replication.internal.outbox.OutboxState;
@@ -51,13 +52,13 @@ public final class GroupOutbox {
     /**
      * Called when the state machine has applied a command. The messages that it has added are compared like answers.
      */
-    void keep(AnswerComparison comparison) {
+    void keep(Results results) {
         if (outbox == null) {
             return;
         }
         boolean any = !state.added().isEmpty();
         for (Message message : state.added()) {
-            comparison.added(message);
+            results.added(message);
         }
         state.keep();
         if (any) {

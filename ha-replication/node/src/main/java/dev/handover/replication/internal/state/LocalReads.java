@@ -122,6 +122,7 @@ public final class LocalReads {
 
     private boolean answered(Bounded wanted) {
         return !state.hasFailed()
+                && state.comparison().hasPassed()
                 && isYoungerThan(wanted.maxAgeNanos)
                 && wanted.read.answerIf(() -> isYoungerThan(wanted.maxAgeNanos)); // the read may take long
     }

@@ -343,6 +343,11 @@ public final class SnapshotTaker {
         private void complete(SnapshotSink target, SnapshotContent.Section out) throws IOException {
             out.close();
             checkWanted();
+            replica.node().applier().run(() -> applied.comparison()
+                    .afterCheck(position.index(), () -> commitWhenDurable(target)));
+        }
+
+        private void commitWhenDurable(SnapshotSink target) {
             // R2: everything on which the state depends must be durable first, which is the adopted epoch and the log
             // itself.
             replica.node().disk().afterWrites(replica.logWrites(), durable -> replica.node()

@@ -132,6 +132,8 @@ import org.springframework.util.unit.DataSize;
  * @param snapshotSize Size of the log after which a snapshot is taken, for each group. About the size of the state is a
  *     good value. Default: 64MB on disposable instances, otherwise 256MB.
  * @param snapshotInterval Time after which a snapshot is taken even after few changes. Default: 1h.
+ * @param acceptDifferenceFrom Build of the application from which this instance's state machines may differ. A replica
+ *     that stops because of a difference logs the value. Default: none.
  * @param tracing Traces of commands. See docs/guides/spring.md#observations-and-traces.
  * @param storage The files of the logs.
  * @param archive An archive is a continuous copy of the groups in another place. See docs/operations/archive.md.
@@ -198,6 +200,7 @@ public record HandoverProperties(
         @DefaultValue Drills drills,
         @Nullable DataSize snapshotSize,
         @Nullable Duration snapshotInterval,
+        @Nullable String acceptDifferenceFrom,
         @DefaultValue Tracing tracing,
         @DefaultValue Storage storage,
         @DefaultValue Archive archive,

@@ -88,6 +88,7 @@ public final class NodePropertyMapper {
         ifSet(properties.maxPendingSize(), size -> builder.maxPendingBytes(size.toBytes()));
         ifSet(properties.snapshotSize(), size -> builder.snapshotBytes(size.toBytes()));
         ifSet(properties.snapshotInterval(), builder::snapshotInterval);
+        ifSet(properties.acceptDifferenceFrom(), builder::acceptDifferenceFrom);
         builder.storage(
                 PropertyNames.checked("handover.storage", PropertyNames.NODE, () -> storage(properties.storage())));
     }

@@ -36,6 +36,7 @@ public final class PropertyNames {
             Map.entry("maxPendingBytes", "handover.max-pending-size"),
             Map.entry("snapshotBytes", "handover.snapshot-size"),
             Map.entry("snapshotInterval", "handover.snapshot-interval"),
+            Map.entry("acceptDifferenceFrom", "handover.accept-difference-from"),
             Map.entry("segmentBytes", "handover.storage.segment-size"),
             Map.entry("reserveBytes", "handover.storage.reserve"),
             Map.entry("host", "handover.transport.host"),

@@ -1,4 +1,4 @@
-package dev.handover.replication.internal.state;
+package dev.handover.replication.internal.comparison;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,9 +1,8 @@
-package dev.handover.replication.internal.state;
+package dev.handover.replication.internal.comparison;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /**
@@ -19,12 +18,6 @@ final class AnswerDigest {
 
     private final CRC32C checksum = new CRC32C();
     private long value;
-
-    static long of(String text) {
-        AnswerDigest digest = new AnswerDigest();
-        digest.add(text.getBytes(StandardCharsets.UTF_8));
-        return digest.value();
-    }
 
     void begin() {
         value = 0;

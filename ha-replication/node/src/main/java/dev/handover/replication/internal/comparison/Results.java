@@ -1,0 +1,131 @@
+package dev.handover.replication.internal.comparison;
+
+import dev.handover.logging.Loggers;
+import dev.handover.replication.Outbox;
+import dev.handover.replication.StateMachine;
+import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.protocol.LogEntry;
+import java.util.BitSet;
+import java.util.Objects;
+import java.util.OptionalLong;
+import org.slf4j.Logger;
+
+/** Records what one replica has made of the entries since its last restore. On the applier thread. */
+public final class Results {
+    /** Largest number of entries between two checkpoints. */
+    public static final int WINDOW = 256;
+
+    private static final Logger LOG = Loggers.of(Results.class);
+
+    /** Rejections are remembered for at least this many entries, with one bit for each. */
+    private static final int REMEMBERED = 1 << 23;
+
+    /** With few commands, checkpoints follow the log's time, which all replicas see at the same entries. */
+    private static final int PERIOD_MILLIS = 256;
+
+    private final ReplicaContext replica;
+    private final StateMachine machine;
+    private final AnswerDigest digest = new AnswerDigest();
+    private Checkpoints checkpoints = new Checkpoints();
+    private BitSet rejections = new BitSet();
+    private long firstRemembered = 1;
+    private long restoredIndex;
+    private long index;
+    private long answers;
+    private long period = -1;
+    private boolean digestFailed;
+
+    Results(ReplicaContext replica, StateMachine machine) {
+        this.replica = replica;
+        this.machine = machine;
+    }
+
+    /** Begins again, because the entries up to this index were not applied here. */
+    public void restored(long at) {
+        checkpoints = new Checkpoints();
+        rejections.clear();
+        firstRemembered = at + 1;
+        restoredIndex = at;
+        index = at;
+    }
+
+    /** Called before each entry is applied. */
+    public void before(LogEntry entry) {
+        long next = entry.timestamp() / PERIOD_MILLIS;
+        if (entry.index() % WINDOW == 0 || index == restoredIndex || next != period && !isReplaying()) {
+            checkpoint();
+        }
+        period = next;
+        answers += digest.value();
+        digest.begin();
+        index = entry.index();
+        digest.add(index);
+        if (index - firstRemembered >= 2 * REMEMBERED) {
+            rejections = rejections.get(REMEMBERED, 2 * REMEMBERED);
+            firstRemembered += REMEMBERED;
+        }
+    }
+
+    /** Adds the answer of the present command. */
+    public void answered(byte[] answer) {
+        digest.add(answer);
+    }
+
+    /** Adds a message that the present command has added to the outbox. */
+    public void added(Outbox.Message message) {
+        digest.add(message.id());
+        digest.add(message.payload());
+    }
+
+    /** Adds a rejection of the present command, without the reason, whose wording may differ between replicas. */
+    public void rejected() {
+        digest.addRejection();
+        rejections.set((int) (index - firstRemembered));
+    }
+
+    /** A replay takes few checkpoints, because the application's digest may be expensive. */
+    boolean isReplaying() {
+        return replica.status().commitIndex() - index > WINDOW;
+    }
+
+    /** Records the digests after the last applied entry. */
+    void checkpoint() {
+        if (!checkpoints.has(index)) {
+            checkpoints.add(new Checkpoints.Checkpoint(index, answers + digest.value(), state()));
+        }
+    }
+
+    private OptionalLong state() {
+        try {
+            return digestFailed || index == 0 ? OptionalLong.empty() : Objects.requireNonNull(machine.stateDigest());
+        } catch (RuntimeException e) {
+            digestFailed = true;
+            LOG.warn(
+                    "{} StateMachine.stateDigest failed, and is not asked again before the next start",
+                    replica.label(),
+                    e);
+            return OptionalLong.empty();
+        }
+    }
+
+    /** Returns a bit for each entry of this range, which must not begin before {@link #firstRemembered}. */
+    BitSet rejections(long first, long last) {
+        return rejections.get((int) (first - firstRemembered), (int) (last + 1 - firstRemembered));
+    }
+
+    long firstRemembered() {
+        return firstRemembered;
+    }
+
+    long restoredIndex() {
+        return restoredIndex;
+    }
+
+    long index() {
+        return index;
+    }
+
+    Checkpoints checkpoints() {
+        return checkpoints;
+    }
+}

@@ -1,0 +1,292 @@
+package dev.handover.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.handover.CommandRejectedException;
+import dev.handover.GroupId;
+import dev.handover.NodeId;
+import dev.handover.Role;
+import dev.handover.event.HaEvent;
+import dev.handover.internal.BuildIdentity;
+import dev.handover.replication.Command;
+import dev.handover.replication.Consistency;
+import dev.handover.replication.HaNode;
+import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.StateMachine;
+import dev.handover.replication.StateSnapshot;
+import dev.handover.replication.storage.StorageOptions;
+import dev.handover.takeover.bluegreen.BlueGreen;
+import dev.handover.testkit.internal.SimulatedProcess;
+import dev.handover.testkit.internal.Simulator;
+import dev.handover.testkit.internal.database.SimulatedDatabase;
+import dev.handover.testkit.internal.files.SimulatedDisk;
+import dev.handover.testkit.internal.network.SimulatedNetwork;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/** Instances with default settings that book amounts, in releases with various mistakes. */
+final class Bank implements AutoCloseable {
+    static final GroupId GROUP = GroupId.of("bank");
+    static final int SMALL = 5;
+    static final int LARGE = 90;
+    private static final String VOTERS = "w1=w1:7101,w2=w2:7101,w3=w3:7101";
+
+    enum Trait {
+        /** Rejects large amounts. */
+        LIMIT,
+        /** Does so only after the amount 0 was booked, as the guide advises. */
+        LIMIT_BY_COMMAND,
+        NEW_ANSWER,
+        DECLARED,
+        NEW_FORMAT,
+        LOSSY_RESTORE,
+        /** Adds a fee to large amounts. */
+        FEE,
+        RANDOM,
+        ACCEPTS
+    }
+
+    private final class Account implements StateMachine {
+        private final Set<Trait> traits;
+        private long total;
+        private boolean isLimited;
+
+        Account(Set<Trait> traits) {
+            this.traits = traits;
+        }
+
+        @Override
+        public byte[] apply(Command command) {
+            int amount = command.payload()[0];
+            if (amount < 0 || amount == LARGE && (isLimited || traits.contains(Trait.LIMIT))) {
+                throw new CommandRejectedException("not " + amount);
+            }
+            isLimited |= amount == 0 && traits.contains(Trait.LIMIT_BY_COMMAND);
+            total += amount + (amount == LARGE && traits.contains(Trait.FEE) ? 1 : 0);
+            byte[] answer = new byte[traits.contains(Trait.NEW_ANSWER) ? 9 : 8];
+            if (traits.contains(Trait.RANDOM)) {
+                random.nextBytes(answer);
+            }
+            return answer;
+        }
+
+        @Override
+        public OptionalLong stateDigest() {
+            return OptionalLong.of(total);
+        }
+
+        @Override
+        public String implementationVersion() {
+            return traits.contains(Trait.DECLARED) ? "new answers" : "";
+        }
+
+        @Override
+        public StateSnapshot snapshot() {
+            long copy = total;
+            return (StateSnapshot.Handle) out -> {
+                out.write(traits.contains(Trait.NEW_FORMAT) ? 2 : 1);
+                new DataOutputStream(out).writeLong(copy);
+            };
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            if (in.read() == 2 && !traits.contains(Trait.NEW_FORMAT)) {
+                throw new IOException("unknown format");
+            }
+            total = new DataInputStream(in).readLong() - (traits.contains(Trait.LOSSY_RESTORE) ? 1 : 0);
+        }
+    }
+
+    final Simulator simulator;
+    final Transcript transcript;
+    final List<HaEvent> events = new ArrayList<>();
+    private final RandomGenerator random;
+    private final Store store;
+    private final SimulatedDatabase database;
+    private final SimulatedNetwork network;
+    private final Map<String, SimulatedDisk> disks = new HashMap<>();
+    long acknowledged;
+
+    /** Further settings of the instances that start from now on. */
+    Consumer<HaNode.Builder> settings = builder -> {};
+
+    Bank(long seed, Store store) {
+        this.store = store;
+        simulator = new Simulator(seed);
+        transcript = new Transcript(simulator);
+        random = simulator.newRandom();
+        network = new SimulatedNetwork(simulator, Duration.ofMillis(1));
+        database = new SimulatedDatabase(simulator);
+        for (String witness : store == Store.VOTERS ? List.of("w1", "w2", "w3") : List.<String>of()) {
+            SimulatedProcess process = simulator.newProcess(witness);
+            process.newThread("main", () -> builder(witness, process).start()).start();
+        }
+    }
+
+    private HaNode.Builder builder(String name, SimulatedProcess process) {
+        Path root = process.mount(disks.computeIfAbsent(name, any -> new SimulatedDisk()));
+        HaNode.Builder builder = store == Store.DISPOSABLE
+                ? HaNode.builder().temporaryDirectory(root.resolve("/tmp"))
+                : HaNode.builder(NodeId.of(name)).dataDirectory(root.resolve(Machine.DATA));
+        builder.transport(network.transport(process, name, Machine.PORT)).storage(new StorageOptions(64 << 10, 0));
+        return store == Store.VOTERS ? builder.voters(VOTERS) : builder.database(database.dataSource(process), "bank");
+    }
+
+    /** One process. It has a colour if its name begins with one. */
+    final class Pod {
+        final String name;
+        final SimulatedProcess process;
+        private final Account account;
+        HaNode node;
+        ReplicatedLog log;
+        BlueGreen service;
+        private CompletableFuture<?> readiness;
+
+        private Pod(String name, String version, Set<Trait> traits) {
+            this.name = name;
+            account = new Account(traits);
+            process = simulator.newProcess(name);
+            process.newThread("main", () -> run(version)).start();
+        }
+
+        private void run(String version) {
+            HaNode.Builder builder = builder(name, process)
+                    .attribute("version", version)
+                    .acceptDifferenceFrom(account.traits.contains(Trait.ACCEPTS) ? BuildIdentity.current() : "");
+            settings.accept(builder);
+            node = builder.start();
+            node.events().subscribe(events::add);
+            log = node.join(GROUP, account);
+            CompletableFuture<?> inSync = log.awaitInSync(Duration.ofMinutes(2));
+            if (name.matches("(blue|green)\\d*")) {
+                process.park(Duration.ofSeconds(3).toNanos()); // the colour is known only after the replay
+                service = BlueGreen.builder(node, "bank")
+                        .colour(name.replaceAll("\\d", ""))
+                        .version(version)
+                        .takeOver(true)
+                        .tick(Duration.ofMillis(250))
+                        .start();
+            }
+            readiness = inSync;
+        }
+
+        Pod ready() {
+            assertThat(readiness).as(name + " is ready").isCompleted();
+            return this;
+        }
+
+        Pod neverReady(String reason) {
+            assertThat(readiness).as(name + " never becomes ready").isCompletedExceptionally();
+            return stopsItself(reason);
+        }
+
+        Pod stopsItself(String reason) {
+            await(name + " stops itself", () -> log.status().fault() != null);
+            assertThat(log.status().fault()).contains(reason);
+            assertThat(ended(log.read(Consistency.LOCAL, () -> 1))).isCompletedExceptionally();
+            return this;
+        }
+
+        /** Returns whether the amount was accepted. */
+        boolean book(int amount) {
+            CompletableFuture<byte[]> answer = ended(log.submit(new byte[] {(byte) amount}));
+            if (answer.isCompletedExceptionally()) {
+                assertThatThrownBy(answer::join).hasCauseInstanceOf(CommandRejectedException.class);
+                return false;
+            }
+            acknowledged += amount;
+            return true;
+        }
+
+        /** Books small amounts for this time, with some that every release rejects. */
+        void trickle(int seconds) {
+            long end = simulator.nowNanos() + Duration.ofSeconds(seconds).toNanos();
+            while (simulator.nowNanos() < end) {
+                book(random.nextInt(5) == 0 ? -1 : SMALL);
+                simulator.sleep(Duration.ofMillis(random.nextInt(seconds > 10 ? 1000 : 200)));
+            }
+        }
+
+        long snapshot() {
+            return ended(log.snapshot()).join();
+        }
+
+        void takeOverFrom(Pod leader) {
+            await(name + " leads", () -> {
+                ended(leader.log.transferTo(node.id()));
+                return log.status().role() == Role.LEADER;
+            });
+        }
+
+        long total() {
+            return ended(log.read(Consistency.LINEARIZABLE, () -> account.total))
+                    .join();
+        }
+
+        void hasEverything() {
+            assertThat(total()).as("the total on " + name).isEqualTo(acknowledged);
+        }
+
+        void stop() {
+            process.newThread("shutdown-hook", () -> {
+                        node.close();
+                        process.kill();
+                    })
+                    .start();
+            await(name + " ends", () -> !process.isAlive());
+        }
+
+        Pod restart(String version, Trait... traits) {
+            stop();
+            return start(name, version, traits);
+        }
+    }
+
+    /** Returns when the instance is ready, or never will be. */
+    Pod start(String name, String version, Trait... traits) {
+        transcript.note("start " + name + " " + version + " " + List.of(traits));
+        Pod pod = new Pod(name, version, Set.of(traits));
+        await(name + " starts", () -> pod.readiness != null && pod.readiness.isDone());
+        return pod;
+    }
+
+    boolean hasFoundADifference() {
+        return events.stream().anyMatch(HaEvent.ReplicasDiffer.class::isInstance);
+    }
+
+    <T> CompletableFuture<T> ended(CompletableFuture<T> future) {
+        await("an answer", future::isDone);
+        return future;
+    }
+
+    void await(String what, BooleanSupplier condition) {
+        long end = simulator.nowNanos() + Duration.ofSeconds(90).toNanos();
+        while (!condition.getAsBoolean()) {
+            assertThat(simulator.nowNanos()).as("the time until " + what).isLessThan(end);
+            simulator.sleep(Duration.ofMillis(10));
+        }
+    }
+
+    @Override
+    public void close() {
+        try (transcript) {
+            simulator.close();
+        }
+    }
+}

@@ -1,0 +1,307 @@
+package dev.handover.simulation;
+
+import static dev.handover.simulation.Bank.LARGE;
+import static dev.handover.simulation.Bank.SMALL;
+import static dev.handover.simulation.Bank.Trait.ACCEPTS;
+import static dev.handover.simulation.Bank.Trait.DECLARED;
+import static dev.handover.simulation.Bank.Trait.FEE;
+import static dev.handover.simulation.Bank.Trait.LIMIT;
+import static dev.handover.simulation.Bank.Trait.LIMIT_BY_COMMAND;
+import static dev.handover.simulation.Bank.Trait.LOSSY_RESTORE;
+import static dev.handover.simulation.Bank.Trait.NEW_ANSWER;
+import static dev.handover.simulation.Bank.Trait.NEW_FORMAT;
+import static dev.handover.simulation.Bank.Trait.RANDOM;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.handover.event.HaEvent;
+import dev.handover.event.HaEvent.SwitchStep;
+import dev.handover.internal.BuildIdentity;
+import dev.handover.simulation.Bank.Pod;
+import dev.handover.takeover.bluegreen.SwitchPlan;
+import dev.handover.takeover.bluegreen.SwitchResult;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Good and bad releases of a state machine, rolling and blue-green. A seed chooses the story and the store. */
+enum ReleaseStory {
+    /** The new release would also take snapshots of what it replays. */
+    ROLLING_RELEASE_REJECTS_OLD_COMMANDS {
+        @Override
+        void play(Bank bank) {
+            List<Pod> pods = three(bank);
+            pods.get(0).book(LARGE);
+            for (int i = 0; i < 30; i++) {
+                pods.get(0).book(SMALL);
+            }
+            bank.settings = builder -> builder.snapshotBytes(1024);
+            Pod bad = pods.get(2).restart("2", LIMIT).neverReady("rejects the command at index");
+            pods.get(0).book(LARGE);
+            bad.restart("1").ready().hasEverything();
+        }
+    },
+    /** Two of three have the new release, and one of them leads. */
+    ROLLING_RELEASE_REJECTS_A_LATER_COMMAND {
+        @Override
+        void play(Bank bank) {
+            List<Pod> pods = three(bank);
+            Pod b = pods.get(1).restart("2", LIMIT).ready();
+            Pod c = pods.get(2).restart("2", LIMIT).ready();
+            c.takeOverFrom(pods.get(0));
+            c.trickle(1);
+            assertThat(c.book(LARGE)).isFalse();
+            b.stopsItself("accept-difference-from");
+            c.stopsItself("accept-difference-from");
+            assertThat(pods.get(0).book(LARGE)).isTrue();
+            assertThat(pods.get(0).total())
+                    .as("with the amount that was reported as rejected")
+                    .isEqualTo(bank.acknowledged + LARGE);
+        }
+    },
+    NEW_LEADER_HAS_ACKNOWLEDGED_WHAT_THE_OLD_RELEASE_REJECTS {
+        @Override
+        void play(Bank bank) {
+            Pod old = bank.start("a", "1", LIMIT).ready();
+            Pod next = bank.start("b", "2").ready();
+            next.takeOverFrom(old);
+            assertThat(next.book(LARGE)).isTrue();
+            old.stopsItself("rejects the command at index");
+            next.hasEverything();
+        }
+    },
+    OPERATOR_ACCEPTS_THE_CORRECTED_RELEASE {
+        @Override
+        void play(Bank bank) {
+            Pod faulty = bank.start("a", "2", LIMIT).ready();
+            faulty.book(LARGE);
+            Pod corrected = bank.start("b", "3").neverReady("accept-difference-from=" + BuildIdentity.current());
+            corrected = corrected.restart("3", ACCEPTS).ready();
+            corrected.takeOverFrom(faulty);
+            corrected.trickle(2);
+            faulty.hasEverything();
+            assertThat(corrected.total()).isEqualTo(bank.acknowledged + LARGE);
+        }
+    },
+    ROLLING_RELEASES_BY_THE_GUIDE {
+        @Override
+        void play(Bank bank) {
+            List<Pod> pods = three(bank);
+            for (int i = 0; i < pods.size(); i++) {
+                pods.get(i).snapshot();
+                pods.get(i).book(LARGE);
+                pods.set(
+                        i,
+                        pods.get(i)
+                                .restart("2", LIMIT_BY_COMMAND, NEW_ANSWER, DECLARED)
+                                .ready());
+                pods.get(i).trickle(1);
+            }
+            pods.get(0).book(0);
+            assertThat(pods.get(0).book(LARGE)).isFalse();
+            pods.get(0).trickle(1);
+            pods.forEach(Pod::hasEverything);
+            assertThat(bank.hasFoundADifference()).isFalse();
+        }
+    },
+    IDLE_COLOUR_REJECTS_OLD_COMMANDS {
+        @Override
+        void play(Bank bank) {
+            Pod blue = bank.start("blue", "1").ready();
+            blue.book(LARGE);
+            bank.start("green", "2", LIMIT)
+                    .neverReady("rejects the command at index")
+                    .stop();
+            blue.restart("1").ready().hasEverything();
+        }
+    },
+    /** Blue is alone, and younger than green. */
+    SWITCH_IS_ROLLED_BACK {
+        @Override
+        void play(Bank bank) {
+            Pod blue = bank.start("blue", "1").ready();
+            Pod green = bank.start("green1", "2", LIMIT).ready();
+            bank.start("green2", "2", LIMIT).ready();
+            Pod young = bank.start("blue2", "1").ready();
+            blue.stop();
+            CompletableFuture<SwitchResult> result = bake(bank, young);
+            green.book(LARGE);
+            assertThat(bank.ended(result).join().outcome()).isEqualTo(SwitchStep.ROLLED_BACK);
+            assertThat(young.book(LARGE)).isTrue();
+        }
+    },
+    COMMITTED_COLOUR_RETURNS_TO_A_FAULTY_STAND_IN {
+        @Override
+        void play(Bank bank) {
+            Pod blue = bank.start("blue", "1").ready();
+            Pod green = bank.start("green", "2", LIMIT).ready();
+            blue.stop();
+            green.book(LARGE);
+            blue = bank.start("blue", "1").ready();
+            green.stopsItself("rejects the command at index");
+            assertThat(blue.book(LARGE)).isTrue();
+        }
+    },
+    SWITCH_NAMES_A_NEW_ANSWER {
+        @Override
+        void play(Bank bank) {
+            Pod blue = bank.start("blue", "1").ready();
+            blue.trickle(1);
+            Pod green = bank.start("green", "2", NEW_ANSWER).ready();
+            SwitchResult result = bank.ended(bake(bank, blue)).join();
+            assertThat(result.outcome()).isEqualTo(SwitchStep.COMMITTED);
+            assertThat(result.reason()).contains("the answers of releases", "differ in group bank");
+            assertThat(bank.hasFoundADifference()).isTrue();
+            blue.hasEverything();
+            green.hasEverything();
+        }
+    },
+    /** The table is still compacted, with the snapshot of blue. */
+    IDLE_COLOUR_WRITES_UNREADABLE_SNAPSHOTS {
+        @Override
+        void play(Bank bank) {
+            Pod blue = bank.start("blue", "1").ready();
+            Pod green = bank.start("green", "2", NEW_FORMAT).ready();
+            blue.trickle(1);
+            long index = blue.snapshot();
+            blue.trickle(1);
+            green.snapshot();
+            if (blue.node.isDisposable()) {
+                blue.trickle(90);
+                assertThat(archivedSnapshots(bank)).containsExactly(index);
+            }
+            green.stop();
+            blue.restart("1").ready().hasEverything();
+        }
+    },
+    /** A pause takes blue out of the in-sync set, so that green uploads. */
+    STAND_IN_ARCHIVES_ONLY_WHEN_IT_IS_ALONE {
+        @Override
+        void play(Bank bank) {
+            Pod blue = bank.start("blue", "1").ready();
+            Pod green = bank.start("green", "2").ready();
+            green.trickle(1);
+            long index = green.snapshot();
+            blue.process.pause();
+            green.trickle(4);
+            blue.process.resume();
+            assertThat(archivedSnapshots(bank)).isEmpty();
+            green.trickle(2);
+            blue.stop();
+            if (green.node.isDisposable()) {
+                green.trickle(90);
+                assertThat(archivedSnapshots(bank)).containsExactly(index);
+            }
+            green.hasEverything();
+        }
+    },
+    /** No command follows the snapshot. A disposable instance gets the log instead. */
+    RESTORE_LOSES_STATE {
+        @Override
+        void play(Bank bank) {
+            List<Pod> pods = three(bank, LOSSY_RESTORE);
+            pods.forEach(Pod::snapshot);
+            Pod again = pods.get(0).restart("1", LOSSY_RESTORE);
+            if (!again.node.isDisposable()) {
+                again.neverReady("snapshot and restore");
+            }
+            pods.get(1).trickle(1);
+            pods.subList(1, 3).forEach(Pod::hasEverything);
+        }
+    },
+    LEADER_HAS_ANOTHER_SETTING {
+        @Override
+        void play(Bank bank) {
+            Pod odd = bank.start("a", "1", FEE).ready();
+            Pod b = bank.start("b", "1").ready();
+            bank.start("c", "1").ready();
+            b.book(LARGE);
+            b.trickle(2);
+            odd.stopsItself("which agree and run the same release");
+            b.hasEverything();
+        }
+    },
+    TWO_REPLICAS_DIFFER {
+        @Override
+        void play(Bank bank) {
+            Pod a = bank.start("a", "1").ready();
+            a.book(LARGE);
+            Pod b = bank.start("b", "1", FEE).ready();
+            b.trickle(2);
+            assertThat(bank.hasFoundADifference()).isTrue();
+            assertThat(b.total()).isEqualTo(a.total() + 1);
+        }
+    },
+    ALL_REPLICAS_DIFFER {
+        @Override
+        void play(Bank bank) {
+            List<Pod> pods = three(bank, RANDOM);
+            pods.get(2).restart("1", RANDOM).ready().trickle(2);
+            assertThat(bank.hasFoundADifference()).isTrue();
+            pods.subList(0, 2).forEach(Pod::hasEverything);
+        }
+    },
+    COPIES_OF_A_FAULTY_SNAPSHOT_DO_NOT_OUTVOTE_THE_ORIGINAL {
+        @Override
+        void play(Bank bank) {
+            List<Pod> pods = three(bank, LOSSY_RESTORE);
+            pods.forEach(Pod::snapshot);
+            pods.get(2).stop();
+            pods.get(1).restart("1", LOSSY_RESTORE).ready();
+            bank.start("c", "1", LOSSY_RESTORE).ready().trickle(2);
+            pods.get(0).hasEverything();
+        }
+    };
+
+    /** This many consecutive seeds play each story on each store. */
+    static final int ROUND = values().length * 3;
+
+    abstract void play(Bank bank);
+
+    static ReleaseStory of(long seed) {
+        return values()[Math.floorMod(seed - 1, values().length)];
+    }
+
+    /** Returns an empty text if the seed passes. */
+    static String failureOf(long seed) {
+        Store store = List.of(Store.DISPOSABLE, Store.VOTERS, Store.DATABASE)
+                .get(Math.floorMod(seed - 1, ROUND) / values().length);
+        Bank bank = new Bank(seed, store);
+        try (bank) {
+            of(seed).play(bank);
+            return "";
+        } catch (RuntimeException | AssertionError e) {
+            Path log = new Runs.Result(seed, e, 0, 0, 0, null, bank.transcript::lines).write();
+            return "seed " + seed + ": " + of(seed) + " on " + store + ", see " + log + ": "
+                    + e.toString().replaceAll("\\s+", " ");
+        }
+    }
+
+    private static List<Pod> three(Bank bank, Bank.Trait... traits) {
+        List<Pod> pods = new ArrayList<>();
+        List.of("a", "b", "c")
+                .forEach(name -> pods.add(bank.start(name, "1", traits).ready()));
+        pods.get(0).trickle(1);
+        return pods;
+    }
+
+    private static CompletableFuture<SwitchResult> bake(Bank bank, Pod blue) {
+        bank.await(
+                "green can be switched to",
+                () -> bank.ended(blue.service.check("green")).join().isEmpty());
+        var result = blue.service.switchTo(SwitchPlan.to("green").withBakeTime(Duration.ofSeconds(5)));
+        bank.await("green bakes", () -> blue.service.status().step() == SwitchStep.BAKE);
+        return result;
+    }
+
+    private static List<Long> archivedSnapshots(Bank bank) {
+        List<Long> indexes = new ArrayList<>();
+        for (HaEvent event : bank.events) {
+            if (event instanceof HaEvent.Archive archive && archive.step() == HaEvent.ArchiveStep.SNAPSHOT) {
+                indexes.add(archive.index());
+            }
+        }
+        return indexes;
+    }
+}
