@@ -168,7 +168,7 @@ enum ReleaseStory {
             blue.trickle(1);
             green.snapshot();
             if (blue.node.isDisposable()) {
-                blue.trickle(90);
+                trickleUntilCompaction(bank, blue);
                 assertThat(archivedSnapshots(bank)).containsExactly(index);
             }
             green.stop();
@@ -190,7 +190,7 @@ enum ReleaseStory {
             green.trickle(2);
             blue.stop();
             if (green.node.isDisposable()) {
-                green.trickle(90);
+                trickleUntilCompaction(bank, green);
                 assertThat(archivedSnapshots(bank)).containsExactly(index);
             }
             green.hasEverything();
@@ -252,6 +252,15 @@ enum ReleaseStory {
             bank.start("c", "1", LOSSY_RESTORE).ready().trickle(2);
             pods.get(0).hasEverything();
         }
+    },
+    FIRST_COLOUR_REJECTS_OLD_COMMANDS {
+        @Override
+        void play(Bank bank) {
+            Pod old = bank.start("a", "1").ready();
+            old.book(LARGE);
+            bank.start("blue", "2", LIMIT).neverReady("rejects the command at index");
+            old.hasEverything();
+        }
     };
 
     /** This many consecutive seeds play each story on each store. */
@@ -293,6 +302,12 @@ enum ReleaseStory {
         var result = blue.service.switchTo(SwitchPlan.to("green").withBakeTime(Duration.ofSeconds(5)));
         bank.await("green bakes", () -> blue.service.status().step() == SwitchStep.BAKE);
         return result;
+    }
+
+    private static void trickleUntilCompaction(Bank bank, Pod pod) {
+        for (int left = 10; left > 0 && archivedSnapshots(bank).isEmpty(); left--) {
+            pod.trickle(20);
+        }
     }
 
     private static List<Long> archivedSnapshots(Bank bank) {

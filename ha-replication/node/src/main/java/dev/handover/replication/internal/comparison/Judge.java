@@ -158,14 +158,10 @@ final class Judge {
 
     private void settle(Party follower, long index, boolean leaderAccepts) {
         publish(follower, new Mismatch(index, index, Difference.ANSWERS));
-        WantedVersions.View ours = self.report.view();
-        WantedVersions.View theirs = follower.report.view();
-        if (ours.wanted() != theirs.wanted() && follower.waits(COLOURS_NANOS)) {
+        if (self.report.view().wanted() != follower.report.view().wanted() && follower.waits(COLOURS_NANOS)) {
             return;
         }
-        boolean isAcknowledged = leaderAccepts && index > barrierIndex;
-        boolean leaderStays =
-                isAcknowledged && ours.rank() == theirs.rank() || precedence().compare(self, follower) <= 0;
+        boolean leaderStays = outranks(follower, leaderAccepts && index > barrierIndex);
         Party stays = leaderStays ? self : follower;
         String reason = (leaderAccepts ? follower : self) + " rejects the command at index " + index + ", which "
                 + (leaderAccepts ? self : follower)
@@ -175,25 +171,39 @@ final class Judge {
                 + acceptance(stays);
         if (leaderStays) {
             follower.dismissal = reason;
-        } else if (isInSync(follower.node)) {
-            for (Party fellow : ofRelease(self)) { // none of them may become the next leader
+            return;
+        }
+        // The other replicas of this release leave first, so that none of them gets the leadership.
+        for (Party fellow : ofRelease(self)) {
+            if (fellow != self && isInSync(follower.node)) {
                 fellow.dismissal = reason;
-                if (fellow != self) {
-                    replica.send(fellow.node, fellow.ruling(false).encode());
-                }
+                replica.send(fellow.node, fellow.ruling(false).encode());
             }
-        } else if (inSync().count() > 1) { // makes room for a standby
+        }
+        boolean areLeaving = parties.values().stream().anyMatch(one -> !one.dismissal.isEmpty() && isInSync(one.node));
+        if (inSync().count() > 1 && !(areLeaving && follower.waits(REPORTS_NANOS))) {
             self.dismissal = reason;
         }
     }
 
-    /** Orders the established release first: the one that blue-green wants, or else the one that has run longest. */
-    private Comparator<Party> precedence() {
-        return Comparator.comparingInt((Party party) -> -party.report.view().rank())
-                .thenComparingLong(party -> ofRelease(party).stream()
-                        .mapToLong(one -> one.startedNanos - self.startedNanos)
-                        .min()
-                        .orElse(0));
+    /** Returns whether the leader's release counts before that of the follower. */
+    private boolean outranks(Party follower, boolean hasAcknowledged) {
+        WantedVersions.View ours = self.report.view();
+        WantedVersions.View theirs = follower.report.view();
+        // The first colour is wanted without a trial, so it has no rank above instances without colours.
+        boolean haveColours = ours.wanted() != 0 && theirs.wanted() != 0;
+        if (haveColours && (ours.wanted() != theirs.wanted() || ours.rank() != theirs.rank())) {
+            return ours.rank() >= theirs.rank();
+        }
+        return hasAcknowledged || startOfRelease(self) <= startOfRelease(follower);
+    }
+
+    /** Returns when the oldest replica of that release has started, relative to this one. */
+    private long startOfRelease(Party party) {
+        return ofRelease(party).stream()
+                .mapToLong(one -> one.startedNanos - self.startedNanos)
+                .min()
+                .orElse(0);
     }
 
     private void forgetAbsent() {
@@ -210,7 +220,11 @@ final class Judge {
             List<Party> able = parties.values().stream()
                     .filter(party -> party.dismissal.isEmpty() && now() - party.inSyncNanos < ABSENT_NANOS)
                     .toList();
-            List<Party> best = ofRelease(able.stream().min(precedence()).orElse(self));
+            Comparator<Party> wantedFirst =
+                    Comparator.comparingInt(party -> -party.report.view().rank());
+            List<Party> best = ofRelease(able.stream()
+                    .min(wantedFirst.thenComparingLong(this::startOfRelease))
+                    .orElse(self));
             keepers = best.size() == parties.size()
                     ? List.of()
                     : best.stream()

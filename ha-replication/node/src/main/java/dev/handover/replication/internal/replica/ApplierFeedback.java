@@ -9,12 +9,10 @@ import dev.handover.replication.internal.requests.CoreSteps;
 import dev.handover.replication.internal.state.GroupApplier;
 import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.Worker;
-import dev.handover.replication.internal.values.Standing;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.replication.recovery.internal.StoppedEntry;
-import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 
 /** Passes what the applier has done for one group, and what it needs, to the event loop. On the applier thread. */
@@ -100,20 +98,9 @@ final class ApplierFeedback implements GroupApplier.Owner {
         }
     }
 
-    /** Hands over and leaves first, because the remaining replicas may be too few for a failover. */
     @Override
     public void dismissed(String reason) {
-        CompletableFuture<Void> handedOver = new CompletableFuture<>();
-        handedOver.thenRun(() -> {
-            Standing last = replica.standing();
-            NodeId leader = last.leader();
-            if (leader != null && !leader.equals(replica.self().node())) {
-                replica.shutdown().stopped().thenRun(() -> replica.send(leader, new Message.Goodbye(last.epoch())));
-            }
-            replica.post(new Event.ApplicationFailed(reason));
-        });
-        long limitNanos = replica.node().options().timeouts().drain().toNanos();
-        loop.tryRun(() -> replica.shutdown().prepareStop(handedOver, limitNanos));
+        loop.tryRun(() -> replica.shutdown().dismiss("The application failed: " + reason));
     }
 
     @Override

@@ -188,7 +188,7 @@ public final class EffectExecutor {
         } else if (effect instanceof Effect.Faulted faulted) {
             shutdown.faulted(RecoverAdvice.complete(faulted.reason(), replica));
         } else if (effect instanceof Effect.Stopped stop) {
-            shutdown.end(replica.closed(), stop.detail());
+            shutdown.left(stop.detail());
         }
     }
 

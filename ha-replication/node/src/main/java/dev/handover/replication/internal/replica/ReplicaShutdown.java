@@ -40,6 +40,7 @@ public final class ReplicaShutdown {
     private final ReplicaFaultedException threadLost;
     private final LeaderWork leaderWork;
     private boolean partsEnded;
+    private @Nullable String dismissal;
 
     /** Whether the replica has ended. A field, because the event loop reads it for each event. */
     public boolean ended;
@@ -100,6 +101,25 @@ public final class ReplicaShutdown {
             reason = replica.closed(); // new requests are refused; accepted ones are answered
             stopping.begin();
             replica.touch();
+        }
+    }
+
+    /** Stops with a fault, but hands over and leaves first, because the others may be too few for a failover. */
+    void dismiss(String why) {
+        if (!ended) {
+            dismissal = why;
+            reason = new ReplicaFaultedException(replica.label() + " has stopped itself: " + why);
+            stopping.begin();
+            replica.touch();
+        }
+    }
+
+    /** Ends the replica after the core has left the group. */
+    void left(String detail) {
+        if (dismissal == null) {
+            end(replica.closed(), detail);
+        } else {
+            faulted(dismissal);
         }
     }
 

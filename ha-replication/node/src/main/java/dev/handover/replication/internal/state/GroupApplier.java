@@ -610,11 +610,10 @@ public final class GroupApplier implements AnswerComparison.Owner {
 
     @Override
     public void dismiss(String reason) {
-        failed = true;
         isDismissed = true;
-        readableIndex = -1;
-        snapshots.stop();
         owner.dismissed(reason);
+        stop(new ReplicaFaultedException(replica.label() + " has stopped itself: " + reason));
+        failed = true;
     }
 
     /** Returns whether other replicas may later depend on the snapshots of this one. Any thread. */
