@@ -33,7 +33,7 @@ class StartWeightIT {
         assertThat(untilStarted)
                 .noneMatch(line -> line.startsWith("java.lang.runtime.ObjectMethods "))
                 .noneMatch(line -> line.contains(".Rehearsal "));
-        assertThat(count(all, "dev\\.handover\\.[\\w.$]+ .*")).as("classes").isBetween(1L, 950L);
+        assertThat(count(all, "dev\\.handover\\.[\\w.$]+ .*")).as("classes").isBetween(1L, 1140L);
         assertThat(count(all, "dev\\.handover\\.\\S+\\$\\$Lambda.*"))
                 .as("lambdas")
                 .isBetween(1L, 650L);

@@ -181,6 +181,24 @@ public final class ReplicaProtocol {
             peers.disconnected(peer.peer());
         } else if (event instanceof Event.PeerRefused peer) {
             peers.refused(peer.peer());
+        } else if (event instanceof Event.Receiving peer) {
+            peers.receiving(peer.peer());
+        } else if (event instanceof Event.Unvouched peer) {
+            peers.unvouched(peer.peer(), peer.heardNanos());
+        } else if (event instanceof Event.Transfer request) {
+            transfer.ask(request, roles.leading(), roles.knownLeader());
+        } else if (event instanceof Event.ChangeMembers request) {
+            membership.ask(request, roles.leading(), roles.knownLeader());
+        } else if (event instanceof Event.StoodStill) {
+            state.storeLease.drop(state.now);
+            state.leases.drop();
+            if (roles.leading() != null) {
+                agent.doubt(); // R25: the group may have been restored elsewhere during the pause
+            }
+        } else if (event instanceof Event.HoldFeatureLevel hold) {
+            state.featureLevelHeld = hold.held();
+        } else if (event instanceof Event.DiskRoom room) {
+            state.disk.room(room);
         } else if (event instanceof Event.Ranks ranks) {
             state.preference.ranks(ranks);
         } else if (event instanceof Event.Start) {
@@ -190,11 +208,11 @@ public final class ReplicaProtocol {
         } else if (event instanceof Event.Stop) {
             stop.begin();
         } else {
-            handleStore(event);
+            handleStoreOrFailure(event);
         }
     }
 
-    private void handleStore(Event event) {
+    private void handleStoreOrFailure(Event event) {
         if (event instanceof Event.ConfigurationRead read) {
             configurationRead(read.configuration(), read.firstEpoch());
         } else if (event instanceof Event.ConfigurationUnavailable) {
@@ -209,38 +227,7 @@ public final class ReplicaProtocol {
             roles.settle();
         } else if (event instanceof Event.BootRecorded recorded) {
             startup.bootRecorded(recorded.highestBefore());
-        } else {
-            handleOccasional(event);
-        }
-    }
-
-    /** These come after the events of a start, because testing for a type loads its class. */
-    private void handleOccasional(Event event) {
-        if (event instanceof Event.Transfer request) {
-            transfer.ask(request, roles.leading(), roles.knownLeader());
-        } else if (event instanceof Event.Receiving peer) {
-            peers.receiving(peer.peer());
-        } else if (event instanceof Event.Unvouched peer) {
-            peers.unvouched(peer.peer(), peer.heardNanos());
-        } else if (event instanceof Event.ChangeMembers request) {
-            membership.ask(request, roles.leading(), roles.knownLeader());
-        } else if (event instanceof Event.StoodStill) {
-            state.storeLease.drop(state.now);
-            state.leases.drop();
-            if (roles.leading() != null) {
-                agent.doubt(); // R25: the group may have been restored elsewhere during the pause
-            }
-        } else if (event instanceof Event.HoldFeatureLevel hold) {
-            state.featureLevelHeld = hold.held();
-        } else if (event instanceof Event.DiskRoom room) {
-            state.disk.room(room);
-        } else {
-            handleFailureOrSnapshot(event);
-        }
-    }
-
-    private void handleFailureOrSnapshot(Event event) {
-        if (event instanceof Event.BootUnavailable) {
+        } else if (event instanceof Event.BootUnavailable) {
             startup.bootUnavailable();
         } else if (event instanceof Event.DiskFailed failed) { // R15: no second try
             throw new Fault(

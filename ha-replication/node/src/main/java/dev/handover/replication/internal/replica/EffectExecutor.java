@@ -161,23 +161,16 @@ public final class EffectExecutor {
             storeClient.compareAndSet(cas.expectedVersion(), cas.next());
         } else if (effect instanceof Effect.RecordBoot boot) {
             storeClient.recordBoot(replica.self(), boot.bootCounter());
+        } else if (effect instanceof Effect.SendSnapshot send) {
+            snapshots.send(send.to(), send.atLeast());
+        } else if (effect instanceof Effect.InstallSnapshot install) {
+            applied.restores().add(() -> applied.install(install.position()));
         } else if (effect instanceof Effect.WriteState state) {
             lineage = state.lineage();
         } else if (effect instanceof Effect.StatusChanged changed) {
             statusChanged(changed);
         } else if (effect instanceof Effect.TakeOver step) {
             tookOver(step);
-        } else if (!(effect instanceof Effect.WriteEntries)) { // the disk has those already
-            executeOccasional(effect);
-        }
-    }
-
-    /** Executes the effects that neither a start nor a command needs. Testing for a type loads its class. */
-    private void executeOccasional(Effect effect) {
-        if (effect instanceof Effect.SendSnapshot send) {
-            snapshots.send(send.to(), send.atLeast());
-        } else if (effect instanceof Effect.InstallSnapshot install) {
-            applied.restores().add(() -> applied.install(install.position()));
         } else if (effect instanceof Effect.Transfer step) {
             leadershipTransfers.happened(step);
         } else if (effect instanceof Effect.MembersChanged change) {
