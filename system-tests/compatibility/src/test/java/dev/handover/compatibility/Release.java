@@ -147,6 +147,11 @@ record Release(String name) {
         return name.compareTo("preview-8") >= 0;
     }
 
+    /** Returns whether a new instance stores how long it has waited, as in the releases from preview 9 on. */
+    boolean hasRestartWaits() {
+        return !since(9, List.of(this)).isEmpty();
+    }
+
     Api api() throws IOException {
         List<Release> all = all();
         Api api = Api.empty();

@@ -1,6 +1,7 @@
 package dev.handover.compatibility;
 
 import dev.handover.Await;
+import dev.handover.replication.database.DatabaseStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -9,6 +10,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 
@@ -21,6 +23,8 @@ final class StoredDatabase {
     static final String CLOSED = "closed.sql";
     /** While an instance runs, which is what a kill leaves. */
     static final String RUNNING = "running.sql";
+    /** While the instance after that kill waits, and has stored for how long. From preview 9 on. */
+    static final String WAITING = "waiting.sql";
     /** The last token of a lock, the epoch of the job, and the id of each session, one on each line. */
     static final String PROMISED = "promised.txt";
 
@@ -63,5 +67,22 @@ final class StoredDatabase {
         }
         execute(database, "SCRIPT NOPASSWORDS TO", directory.resolve(CLOSED));
         Files.write(directory.resolve(PROMISED), promised);
+        recordWait(directory);
+    }
+
+    private static void recordWait(Path directory) throws Exception {
+        DataSource database = newDatabase();
+        execute(database, "RUNSCRIPT FROM", directory.resolve(RUNNING));
+        FutureTask<DatabaseInstance> next =
+                new FutureTask<>(() -> new DatabaseNode(database, directory.resolveSibling("temporary")));
+        new Thread(next, "next instance").start();
+        try (DatabaseStore store = new DatabaseStore(database, "shop")) {
+            Await.despiteExceptions(
+                    "a wait is stored",
+                    () -> Await.get(store.records().read("restart-waits")).isPresent());
+            execute(database, "SCRIPT NOPASSWORDS TO", directory.resolve(WAITING));
+        } finally {
+            Await.get(next).close();
+        }
     }
 }

@@ -53,8 +53,10 @@ class StoredDatabaseTest {
 
     static Stream<Arguments> dumps() throws IOException {
         return Release.withDatabase().stream()
-                .flatMap(release -> Stream.of(
-                        Arguments.of(release, StoredDatabase.CLOSED), Arguments.of(release, StoredDatabase.RUNNING)));
+                .flatMap(release -> Stream.of(StoredDatabase.CLOSED, StoredDatabase.RUNNING, StoredDatabase.WAITING)
+                        .filter(script -> !script.equals(StoredDatabase.WAITING)
+                                || (release.hasRestartWaits() && Tier.isMatrix()))
+                        .map(script -> Arguments.of(release, script)));
     }
 
     @ParameterizedTest
