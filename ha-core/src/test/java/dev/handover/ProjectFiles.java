@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** The files of the project, for tests that compare the manual with the code. */
 public final class ProjectFiles {
@@ -52,6 +53,17 @@ public final class ProjectFiles {
         }
         int to = page.indexOf("\n## ", from + 1);
         return page.substring(from, to < 0 ? page.length() : to);
+    }
+
+    /** Returns the text of the first fenced block of a page that contains these words. */
+    public static String block(String name, String words) throws IOException {
+        return Pattern.compile("(?s)```\\w*\n(.*?)```")
+                .matcher(page(name))
+                .results()
+                .map(block -> block.group(1))
+                .filter(block -> block.contains(words))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(name + " has no block with '" + words + "'"));
     }
 
     /** Returns the Java files of a library, such as {@code ha-replication}, which may consist of several modules. */

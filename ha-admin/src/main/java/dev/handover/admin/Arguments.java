@@ -33,6 +33,7 @@ final class Arguments {
     private final Set<String> found = new HashSet<>();
     private final CommandLine command;
     private final Host host;
+    private Consumer<String> warnings = warning -> {};
 
     /** @throws IllegalArgumentException naming what is unknown, repeated, missing or without its value */
     Arguments(List<String> line, Host host) {
@@ -65,8 +66,14 @@ final class Arguments {
 
     /** Adds the values from variables and from the file of settings, as if they were options. */
     void addSettings(Map<String, String> variables, Consumer<String> warnings) throws IOException {
+        this.warnings = warnings;
         settings.putAll(SettingSources.read(options, variables, warnings));
         settings.forEach((setting, value) -> options.put(setting.option(), value.text()));
+    }
+
+    /** Shows a warning about the settings, after {@link #addSettings}. */
+    void warn(String warning) {
+        warnings.accept(warning);
     }
 
     /** Adds a setting that the cluster has named, unless it is set. */

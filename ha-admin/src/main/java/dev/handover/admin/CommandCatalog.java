@@ -92,7 +92,11 @@ final class CommandCatalog {
             of("--tls-trust", "FILE", "certificates of the authorities that have signed those of the nodes"),
             of("--tls-check", "node|host|shared", "what the certificates of the nodes name; default: node"),
             of("--zookeeper-trust", "FILE", "if ZooKeeper uses TLS: its authorities, as .p12, .jks or .pem"),
-            of("--zookeeper-key", "FILE", "a key store with a certificate that ZooKeeper accepts"));
+            of("--zookeeper-key", "FILE", "a key store with a certificate that ZooKeeper accepts"),
+            of(
+                    "--zookeeper-acl",
+                    "ENTRY,...",
+                    "access list of new znodes, such as sasl:orders:cdrwa; default: the one that the cluster has"));
 
     private static final List<CommandOption> ARCHIVE = List.of(
             of(

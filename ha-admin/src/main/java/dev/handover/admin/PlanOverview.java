@@ -272,7 +272,8 @@ final class PlanOverview {
             needs.add(databaseCredentials(shell));
         } else if (!facts.hasVoters()) {
             needs.add(
-                    "If ZooKeeper needs credentials, set `HANDOVER_ZOOKEEPER_USERNAME` and `HANDOVER_ZOOKEEPER_PASSWORD`.");
+                    "If ZooKeeper needs credentials, set `HANDOVER_ZOOKEEPER_USERNAME` and `HANDOVER_ZOOKEEPER_PASSWORD`."
+                            + " For SASL, put the options of the login into `JDK_JAVA_OPTIONS`.");
         }
         if (!needs.isEmpty()) {
             out.list(needs);

@@ -30,7 +30,8 @@ final class PlanShell {
             "--tls-trust",
             "--tls-check",
             "--zookeeper-trust",
-            "--zookeeper-key");
+            "--zookeeper-key",
+            "--zookeeper-acl");
 
     private final Arguments arguments;
 

@@ -42,6 +42,8 @@ final class Store {
     private static final String VOTERS = "--voters";
     private static final String CLUSTER = "--cluster";
     private static final String DEFAULT_CLUSTER = "handover";
+    /** A comma after the permissions. The name in a certificate has commas, too. */
+    private static final String BETWEEN_ACL_ENTRIES = "(?<=:[a-z]{1,9}),";
 
     private Store() {}
 
@@ -66,7 +68,7 @@ final class Store {
      * store's options in either case.
      *
      * @throws IllegalArgumentException if they name none or two
-     * @throws IOException if the database or most voters do not answer; ZooKeeper's silence is reported by the first
+     * @throws IOException if the store does not answer; ZooKeeper's silence may instead be reported by the first
      *     request
      */
     static ConfigurationStore connect(Arguments arguments) throws IOException {
@@ -99,7 +101,7 @@ final class Store {
         if (arguments.has(VOTERS)) {
             return voters(arguments);
         }
-        ConfigurationStore store = zooKeeper(arguments);
+        ConfigurationStore store = zooKeeper(arguments, mayBeNew);
         try {
             // After a loss, the only cluster that is left may be another one.
             if (mayBeNew
@@ -113,7 +115,7 @@ final class Store {
             throw e;
         }
         store.close();
-        return zooKeeper(arguments);
+        return zooKeeper(arguments, false);
     }
 
     /** Adds the options of the only cluster, unless the default one exists. Returns whether that needs another path. */
@@ -161,14 +163,39 @@ final class Store {
         }
     }
 
-    static ConfigurationStore zooKeeper(Arguments arguments) throws IOException {
+    /**
+     * Connects to ZooKeeper so that new znodes are protected like those of the nodes.
+     *
+     * @param mayBeNew whether the command may create the cluster there
+     */
+    static ConfigurationStore zooKeeper(Arguments arguments, boolean mayBeNew) throws IOException {
+        ConfigurationStore store =
+                arguments.host().zooKeeper(arguments.required(ZOOKEEPER), zooKeeperClient(arguments));
+        if (arguments.has(Setting.ZOOKEEPER_ACL.option()) || !(store instanceof ZooKeeperConfigurationStore client)) {
+            return store;
+        }
+        try {
+            if (!answer(client.adoptAccessList(), store) && mayBeNew) {
+                arguments.warn("ZooKeeper does not show the access list of this cluster. New znodes belong to this"
+                        + " command's login, or are open to every client if it has none. If the nodes use another"
+                        + " list, give it with --zookeeper-acl.");
+            }
+            return store;
+        } catch (IOException | RuntimeException e) {
+            store.close();
+            throw e;
+        }
+    }
+
+    private static ZooKeeperConfigurationStore.Builder zooKeeperClient(Arguments arguments) throws IOException {
         ZooKeeperConfigurationStore.Builder builder =
                 ZooKeeperConfigurationStore.builder(arguments.required(ZOOKEEPER));
         String user = arguments.get(Setting.ZOOKEEPER_USERNAME.option());
         String password = arguments.get(Setting.ZOOKEEPER_PASSWORD.option());
-        if (user != null && password != null) {
-            builder.access(ZooKeeperAccess.digest(user, password));
-        }
+        ZooKeeperAccess access =
+                user != null && password != null ? ZooKeeperAccess.digest(user, password) : ZooKeeperAccess.OPEN;
+        String acl = arguments.get(Setting.ZOOKEEPER_ACL.option());
+        builder.access(acl == null ? access : access.withAcl(acl.split(BETWEEN_ACL_ENTRIES, -1)));
         if (arguments.has(Setting.ZOOKEEPER_TRUST.option()) || arguments.has(Setting.ZOOKEEPER_KEY.option())) {
             builder.tls(zooKeeperTls(arguments));
         }
@@ -176,7 +203,7 @@ final class Store {
         if (cluster != null) {
             builder.cluster(cluster);
         }
-        return arguments.host().zooKeeper(arguments.required(ZOOKEEPER), builder);
+        return builder;
     }
 
     private static ZooKeeperTls zooKeeperTls(Arguments arguments) throws IOException {

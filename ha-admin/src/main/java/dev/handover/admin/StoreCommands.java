@@ -65,7 +65,7 @@ final class StoreCommands {
     ConfigurationStore open(String kind, boolean isTarget) throws IOException {
         return switch (kind) {
             case VOTERS -> Store.voters(arguments);
-            case ZOOKEEPER -> Store.zooKeeper(arguments);
+            case ZOOKEEPER -> Store.zooKeeper(arguments, isTarget);
             default -> new Database(arguments).store(isTarget);
         };
     }

@@ -406,6 +406,16 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
     }
 
     /**
+     * Internal: gives new znodes the access list of the cluster's groups, and returns whether that is known. If not,
+     * they belong to this client's login, if it has one. No release promises this method.
+     *
+     * @hidden
+     */
+    public CompletableFuture<Boolean> adoptAccessList() {
+        return theirs(session.adoptAcl(paths.groups()));
+    }
+
+    /**
      * {@inheritDoc}
      *
      * <p>Blocks for a few seconds at most, also when ZooKeeper does not answer. The ephemeral znodes are deleted at

@@ -22,9 +22,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.curator.CuratorZookeeperClient;
 import org.apache.curator.ensemble.fixed.FixedEnsembleProvider;
+import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
@@ -50,7 +52,6 @@ final class ZooKeeperSession implements AutoCloseable {
     private final Duration sessionTimeout;
     private final Duration operationTimeout;
     private final @Nullable ZooKeeperTls tls;
-    private final ZooKeeperAccess access;
     private final ConnectionProbe probe;
     private final CuratorZookeeperClient curator;
     private final ScheduledThreadPoolExecutor timer;
@@ -62,6 +63,8 @@ final class ZooKeeperSession implements AutoCloseable {
     private final AtomicLong connections = new AtomicLong();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final CountDownLatch closing = new CountDownLatch(1);
+    private volatile ZooKeeperAccess access;
+    private volatile boolean hasSaslLogin;
     private volatile @Nullable Thread timerThread;
     private volatile @Nullable ZooKeeper connected;
     private volatile @Nullable Link link;
@@ -219,6 +222,28 @@ final class ZooKeeperSession implements AutoCloseable {
         return access.acl();
     }
 
+    /** Gives new znodes the access list of this one if it is readable, and otherwise that of the login, if any. */
+    CompletableFuture<Boolean> adoptAcl(String path) {
+        return submit(new ZooKeeperOperation<>("read of the access list of " + path) {
+            @Override
+            void attempt(ZooKeeper zooKeeper) {
+                zooKeeper.getACL(path, null, (rc, p, context, acl, stat) -> answered(Code.get(rc), acl), null);
+            }
+
+            private void answered(Code code, List<ACL> found) {
+                if (code != Code.OK && code != Code.NONODE && code != Code.NOAUTH) {
+                    retryOrFail(ZooKeeperSession.this, code, path);
+                    return;
+                }
+                // Without the permission ADMIN, ZooKeeper shows an x in place of each password's hash.
+                boolean isKnown = code == Code.OK
+                        && found.stream().noneMatch(one -> one.getId().getId().endsWith(":x"));
+                access = access.withAcl(isKnown ? found : hasSaslLogin ? ZooDefs.Ids.CREATOR_ALL_ACL : acl());
+                complete(isKnown);
+            }
+        });
+    }
+
     /** Returns the threads on which listeners are called. */
     Callbacks callbacks() {
         return callbacks;
@@ -323,6 +348,7 @@ final class ZooKeeperSession implements AutoCloseable {
 
     private void stateChanged(Link from, KeeperState state) {
         if (state == KeeperState.SaslAuthenticated) {
+            hasSaslLogin = true;
             return;
         }
         boolean wasFirst;

@@ -21,6 +21,7 @@ import dev.handover.leadership.Leadership;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +36,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
+import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -335,7 +337,7 @@ class ZooKeeperAccessTest {
                 ZooKeeperConfigurationStore closed = store("rolling", ORDERS)) {
             Await.get(closed.records().compareAndSet("closed", NOT_EXISTING, new byte[] {1}));
             assertThat(Await.get(between.records().read("closed"))).isPresent();
-            setAclRecursively("/rolling");
+            setAclRecursively("/rolling", ZooDefs.Ids.CREATOR_ALL_ACL, "secret");
             assertThat(Await.get(between.read(GROUP))).isPresent();
             assertThat(Await.get(closed.read(GROUP))).isPresent();
         }
@@ -344,13 +346,77 @@ class ZooKeeperAccessTest {
         }
     }
 
-    /** As {@code setAcl -R PATH auth::cdrwa} in zkCli.sh does it. */
-    private static void setAclRecursively(String path) throws Exception {
+    /** The steps of docs/operations/zookeeper.md. In each restart, instances use what the others have created. */
+    @Test
+    void shouldChangeThePasswordStepByStep() throws Exception {
+        ZooKeeperAccess changed = ZooKeeperAccess.digest("orders", "changed");
+        List<ACL> both = ORDERS.withAcl(entry("secret"), entry("changed")).acl();
+
+        shareRecords(ORDERS, ORDERS.withAcl(both), "first");
+        setAclRecursively("/password", both, "secret");
+        shareRecords(ORDERS.withAcl(both), changed.withAcl(both), "second");
+        shareRecords(changed.withAcl(both), changed, "third");
+        setAclRecursively("/password", changed.withAcl(entry("changed")).acl(), "changed");
+
+        try (ZooKeeperConfigurationStore old = store("password", ORDERS);
+                ZooKeeperConfigurationStore present = store("password", changed)) {
+            assertRefused(old.records().read("first"));
+            assertThat(Await.get(present.records().read("first"))).isPresent();
+        }
+    }
+
+    private void shareRecords(ZooKeeperAccess before, ZooKeeperAccess after, String name) throws Exception {
+        try (ZooKeeperConfigurationStore one = store("password", before);
+                ZooKeeperConfigurationStore other = store("password", after)) {
+            Await.get(one.records().compareAndSet(name, NOT_EXISTING, new byte[] {1}));
+            Await.get(other.records().compareAndSet(name + "-back", NOT_EXISTING, new byte[] {1}));
+            assertThat(Await.get(other.records().read(name))).isPresent();
+            assertThat(Await.get(one.records().read(name + "-back"))).isPresent();
+        }
+    }
+
+    private static String entry(String password) throws Exception {
+        return "digest:" + DigestAuthenticationProvider.generateDigest("orders:" + password) + ":cdrwa";
+    }
+
+    @Test
+    void shouldAdoptTheAccessListOfNodesWithAnotherLogin() throws Exception {
+        ZooKeeperAccess ofNodes = ORDERS.withAcl(entry("secret"), entry("tool"));
+        try (ZooKeeperConfigurationStore node = store("adopted", ofNodes);
+                ZooKeeperConfigurationStore tool = store("adopted", ZooKeeperAccess.digest("orders", "tool"));
+                ZooKeeperConfigurationStore stranger = store("adopted", ZooKeeperAccess.OPEN)) {
+            assertThat(Await.get(tool.adoptAccessList())).isFalse();
+            found(node);
+
+            assertThat(Await.get(tool.adoptAccessList())).isTrue();
+            Await.get(tool.records().compareAndSet("pause", NOT_EXISTING, new byte[] {1}));
+
+            assertThat(Await.get(node.records().read("pause"))).isPresent();
+            assertRefused(stranger.records().read("pause"));
+            assertThat(Await.get(stranger.adoptAccessList())).isFalse();
+        }
+    }
+
+    @Test
+    void shouldNotAdoptAnAccessListWhoseHashesAreHidden() throws Exception {
+        try (ZooKeeperConfigurationStore node = store("hidden", ORDERS.withAcl("auth::cdrw"));
+                ZooKeeperConfigurationStore tool = store("hidden", ORDERS)) {
+            found(node);
+
+            assertThat(Await.get(tool.adoptAccessList())).isFalse();
+            Await.get(tool.records().compareAndSet("pause", NOT_EXISTING, new byte[] {1}));
+
+            assertThat(Await.get(node.records().read("pause"))).isPresent();
+        }
+    }
+
+    /** As {@code setAcl -R} in zkCli.sh does it. */
+    private static void setAclRecursively(String path, List<ACL> acl, String password) throws Exception {
         ZooKeeper raw = new ZooKeeper(server.connectString(), 10_000, event -> {});
         try {
-            raw.addAuthInfo("digest", "orders:secret".getBytes(java.nio.charset.StandardCharsets.US_ASCII));
+            raw.addAuthInfo("digest", ("orders:" + password).getBytes(java.nio.charset.StandardCharsets.US_ASCII));
             for (String znode : ZKUtil.listSubTreeBFS(raw, path)) {
-                raw.setACL(znode, ZooDefs.Ids.CREATOR_ALL_ACL, -1);
+                raw.setACL(znode, new ArrayList<>(acl), -1);
             }
             assertThat(ZooKeeperAccess.isOpen(raw.getACL(path, new Stat()))).isFalse();
         } finally {
@@ -402,7 +468,7 @@ class ZooKeeperAccessTest {
     void shouldRefuseWhatCannotBeMeant() {
         assertThatThrownBy(() -> ZooKeeperAccess.digest("a:b", "x")).hasMessageContaining("'a:b'");
         assertThatThrownBy(() -> ZooKeeperAccess.digest("a", "")).hasMessageContaining("password");
-        for (String bad : List.of("", "world:anyone", "world:anyone:", "world:anyone:rx", ":a:r", "cdrwa")) {
+        for (String bad : List.of("", "world:anyone", "world:anyone:", "world:anyone:rx", ":a:r")) {
             assertThatThrownBy(() -> ORDERS.withAcl(bad)).hasMessageContaining("'" + bad + "'");
         }
         assertThatThrownBy(ORDERS::withAcl).hasMessageContaining("at least one entry");
