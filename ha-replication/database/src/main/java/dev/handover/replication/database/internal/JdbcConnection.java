@@ -175,6 +175,15 @@ public final class JdbcConnection implements AutoCloseable {
         }
     }
 
+    void warnOfGalera() throws SQLException {
+        if (dialect.isMySqlFamily()
+                && !text("SHOW VARIABLES WHERE Variable_name = 'wsrep_on' AND Value = 'ON'")
+                        .isEmpty()) {
+            LOG.warn("The database is a Galera cluster (wsrep_on=ON). Its reads can be outdated, so two nodes can lead"
+                    + " at once. Use another store; see docs/operations/database.md#which-set-ups-are-safe");
+        }
+    }
+
     void checkEarlierTables(String cluster) throws SQLException, DatabaseException {
         if (dialect == Dialect.POSTGRESQL && !hadAutoCommit) {
             EarlierTables.check(connection, cluster);

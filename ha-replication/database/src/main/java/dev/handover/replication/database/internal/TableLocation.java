@@ -63,6 +63,7 @@ final class TableLocation {
             if (choice == null) {
                 return false;
             }
+            connection.warnOfGalera();
             chosen.compareAndSet(null, choice);
         }
         String database = Schemas.databaseOf(connection);
