@@ -188,7 +188,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
     }
 
     private void timedOut() {
-        String reason = "the handshake was not finished within " + hub.options().handshakeTimeout();
+        String reason = "the handshake was not finished within "
+                + hub.options().handshakeTimeout().toMillis() + " ms";
         if (dialled != null) { // an accepted connection may be a port check
             hub.handshakeTimedOut(dialled.id(), reason);
         }

@@ -245,8 +245,8 @@ final class Hub {
     void handshakeTimedOut(NodeId peer, String reason) {
         if (logGate.opens("handshake " + peer, System.nanoTime())) {
             LOG.warn(
-                    "{}: no connection with {}: {}. One of the two hangs, or lacks processor time. Raise its CPU limit,"
-                            + " or handshakeTimeout of NettyTransport.Builder on both",
+                    "{}: no connection with {}: {}. One of the two hangs, or lacks processor time. Raise its CPU limit."
+                            + " If you build the NettyTransport yourself, you can also raise handshakeTimeout on both",
                     self,
                     peer,
                     reason);

@@ -102,7 +102,7 @@ class SlowHandshakeTest {
             Await.value("the warning", () -> List.copyOf(lines.list), logged -> logged.stream()
                     .anyMatch(line -> line.getLevel() == Level.WARN
                             && line.getFormattedMessage()
-                                    .matches(".*with b: .*PT0.2S.*CPU limit.*handshakeTimeout.*")));
+                                    .matches(".*with b: .*200 ms.*CPU limit.*yourself.*handshakeTimeout.*")));
         } finally {
             log.detachAppender(lines);
         }

@@ -531,7 +531,7 @@ class ManyLogsOnDiskTest {
         }
         assertThat(lines.list).singleElement().satisfies(line -> {
             assertThat(line.getLevel()).isEqualTo(Level.WARN);
-            assertThat(line.getFormattedMessage()).contains("each of its logs is forced for itself", why);
+            assertThat(line.getFormattedMessage()).contains("each log needs its own fsync", why);
         });
         assertThat(a.dependents()).isZero();
         assertThat(a.groups).allMatch(group -> group.failure() == null);

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +35,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Snapshots in running groups: taken while commands flow, used at a start, and sent to who was away. */
 @Simulated
@@ -421,6 +424,37 @@ class SnapshotClusterTest {
             Await.until("it stops itself", () -> again.log().status().role() == Role.FAULTED);
             assertThat(again.log().status().fault())
                     .contains("cannot be restored from the snapshot", "a bit has flipped");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldAdviseToMoveUnreadableSnapshotsAwayOnlyIfTheLogIsComplete(boolean isComplete) throws Exception {
+        try (TestCluster cluster = cluster(() -> new CopyingJournal() {
+            @Override
+            public void restore(InputStream in) throws IOException {
+                throw new IOException("unknown format");
+            }
+        })) {
+            cluster.onDisk = isComplete ? SimulatedTests.directory() : null; // a disk drops only whole segments
+            TestCluster.Running a = cluster.startInSync("a").get(0);
+            for (int from = 0; from < 600; from += 300) {
+                submit(a, from, from + 300);
+                Await.get(a.log().snapshot());
+            }
+            cluster.crash("a");
+
+            TestCluster.Running again = cluster.start("a");
+            Await.until("it stops itself", () -> again.log().status().role() == Role.FAULTED);
+            assertThat(again.log().status().fault().contains("move the folder log/snapshots"))
+                    .isEqualTo(isComplete);
+
+            if (isComplete) {
+                cluster.crash("a");
+                Path group = cluster.onDisk.resolve("a").resolve(TestCluster.GROUP.value());
+                Files.move(group.resolve("log/snapshots"), cluster.onDisk.resolve("unreadable"));
+                assertThat(cluster.startInSync("a").get(0).journal().commands).hasSize(600);
+            }
         }
     }
 

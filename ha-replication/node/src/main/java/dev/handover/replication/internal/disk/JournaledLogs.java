@@ -291,7 +291,7 @@ public final class JournaledLogs {
     /** Stops using the journal. What was synced in it is kept. */
     private void giveUpJournal(IOException cause) {
         LOG.warn(
-                "the journal {} is given up, and each log forced for itself until there is another one: {}",
+                "the journal {} is given up, so each log needs its own fsync until there is a new journal: {}",
                 journal.current(),
                 IoErrors.reason(cause));
         journal.retire();

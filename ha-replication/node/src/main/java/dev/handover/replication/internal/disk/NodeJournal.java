@@ -63,13 +63,16 @@ public final class NodeJournal {
             if (!run.test(() -> {
                 maker = null;
                 current = made;
-                LOG.info("{} forces the logs that are written together in {}", name, made);
+                LOG.info("{} syncs logs together through the journal {}", name, made);
             })) {
                 made.delete();
             }
         } catch (IOException | RuntimeException | Error e) {
             if (!closed) {
-                LOG.warn("{} has no journal, so each of its logs is forced for itself: {}", name, IoErrors.reason(e));
+                LOG.warn(
+                        "{} has no journal, so each log needs its own fsync, which is slower: {}",
+                        name,
+                        IoErrors.reason(e));
             }
             notBeforeNanos = environment.nanoTime() + TRY_AGAIN_NANOS;
             maker = null;

@@ -258,7 +258,8 @@ public final class GroupApplier {
             fail(
                     "the state cannot be restored from the snapshot at index " + at.index() + ": " + e
                             + ". If the state machine is at fault, such as a new release that cannot read what the old one wrote,"
-                            + " correct it and restart the process. If the snapshot is damaged: "
+                            + " correct it and restart the process." + restoring.replayAdvice()
+                            + " If the snapshot is damaged: "
                             + RebuildAdvice.of(replica.standing().configuration(), replica.self()),
                     e);
         }

@@ -141,6 +141,14 @@ public final class SnapshotRestorer {
         throw first != null ? first : new IOException("the snapshot at index " + newest.index() + " is gone");
     }
 
+    /** Returns a further sentence for the operator if the log alone can rebuild the state, and otherwise nothing. */
+    String replayAdvice() {
+        return store.firstIndex() > 1 || replica.node().options().isDisposable()
+                ? ""
+                : " The log is complete, so you can also stop this node, move the folder log/snapshots out of the"
+                        + " group's directory, and start it again.";
+    }
+
     private void replayLog(long after, long upTo, Consumer<LogEntry> replay) throws IOException {
         Progress progress =
                 new Progress(replica.environment(), replica.label() + " applies the log again: index", after, upTo);

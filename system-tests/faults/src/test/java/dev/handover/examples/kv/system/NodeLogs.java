@@ -42,7 +42,7 @@ final class NodeLogs {
 
     private static final Map<String, Pattern> COUNTED = Map.of(
             JOURNALS,
-            Pattern.compile("forces the logs that are written together in"),
+            Pattern.compile("syncs logs together through the journal"),
             "logs damaged by what the journal had",
             Pattern.compile("the log was damaged: .*the journal"),
             "snapshots taken",
