@@ -23,6 +23,8 @@ enum Figure {
 
     /** A cold JVM on a shared machine loses this much at random, however short the figure is. */
     private static final int NOISE_MILLIS = 100;
+    /** Timers decide the figures of several seconds, and a slow machine does not multiply them. */
+    private static final int TIMER_MARGIN_MILLIS = 1500;
 
     private final String title;
     final long manualMillis;
@@ -33,7 +35,7 @@ enum Figure {
     }
 
     private long limitMillis() {
-        return FACTOR * manualMillis + NOISE_MILLIS;
+        return Math.min(FACTOR * manualMillis + NOISE_MILLIS, manualMillis + TIMER_MARGIN_MILLIS);
     }
 
     boolean isMissedBy(List<Long> millis) {

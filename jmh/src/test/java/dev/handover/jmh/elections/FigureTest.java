@@ -17,7 +17,13 @@ class FigureTest {
     void shouldMarkAMedianThatIsSeveralTimesWorse() {
         assertThat(Figure.JOB_KILL.row(List.of(4000L, 60L, 400L), List.of()))
                 .endsWith("| 400 | 4000 | 65 | 295 |  | WORSE |");
-        assertThat(Figure.LOST_WRITES.isMissedBy(List.of(7000L))).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LOST_WRITES, 2500, 4000", "LONE_RESTART, 6000, 7000", "JOB_SILENCE, 11000, 12000"})
+    void shouldGiveATimerOnlyASmallMargin(Figure figure, long acceptedMillis, long missedMillis) {
+        assertThat(figure.isMissedBy(List.of(acceptedMillis))).isFalse();
+        assertThat(figure.isMissedBy(List.of(missedMillis))).isTrue();
     }
 
     @Test
