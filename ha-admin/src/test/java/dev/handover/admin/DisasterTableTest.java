@@ -48,13 +48,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Types the restores of the runbook's first table, on a real PostgreSQL. {@link PostgresCommandsTest} types its other
- * commands.
+ * Types the restores of the runbook's first table and of the archive's page, on a real PostgreSQL. {@link
+ * PostgresCommandsTest} types the table's other commands.
  */
 @Timeout(180)
 @Tag(Tier.SYSTEM)
 class DisasterTableTest {
     private static final GroupId SHARED = GroupId.of("shared");
+    private static final String PAGE = "operations/archive.md";
     private static final String EARLIER = "archive restore --store s3:";
     private static final String UNDO = "archive restore --store replaced";
     private static final String LOST = "recover --archive";
@@ -97,6 +98,14 @@ class DisasterTableTest {
     }
 
     @Test
+    void shouldHaveTheSameCommandsInTheRunbook() throws IOException {
+        for (String begin : List.of(EARLIER, UNDO, LOST, "counter set")) {
+            assertThat(PageCommand.of("operations/runbook.md", begin).line())
+                    .isEqualTo(PageCommand.of(PAGE, begin).line());
+        }
+    }
+
+    @Test
     void shouldReturnToAnEarlierStateAndBack() throws Exception {
         returnAndGoBack(false);
     }
@@ -128,9 +137,8 @@ class DisasterTableTest {
         running.counter("bills").add(1);
         awaitArchive();
         assertThat(type(EARLIER, "yes", Admin.REFUSED)).contains("still run");
-        Ran preview = Ran.command(
-                "", "archive", "restore", "--store", backup, "--dry-run", "--database", url, "--cluster", "orders");
-        assertThat(preview.code()).as(preview.err()).isEqualTo(Admin.OK);
+        assertThat(type("archive list", "", Admin.OK)).contains("shared");
+        assertThat(type("archive restore --dry-run", "", Admin.OK)).contains("Nothing was changed");
         stop();
 
         assertThat(type(EARLIER, "no", Admin.REFUSED)).contains("is lost: at least");
@@ -242,7 +250,7 @@ class DisasterTableTest {
     private String type(String begin, String answer, int code) throws IOException {
         Ran ran = Ran.command(
                 answer + "\n",
-                PageCommand.of("operations/runbook.md", begin)
+                PageCommand.of(PAGE, begin)
                         .local("s3://backup/orders", backup, "JDBC_URL", url, "2026-12-01T10:15Z", time.toString()));
         assertThat(ran.code()).as(ran.out() + ran.err()).isEqualTo(code);
         return ran.out() + ran.err();

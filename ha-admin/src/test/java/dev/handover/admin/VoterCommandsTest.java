@@ -156,12 +156,12 @@ class VoterCommandsTest {
         done(PageCommand.of(RUNBOOK, "log dump DIRECTORY").local("DIRECTORY", directoryOfGroup, "…", "2"));
         Files.move(data.resolve("g"), directory.resolve("lost"));
         for (String command : List.of("archive list", "archive verify")) {
-            done(PageCommand.of("operations/archive.md", command + " --store")
+            done(PageCommand.of("operations/archive.md", command + " --store file:")
                     .local("file:/mnt/backup/orders", archive, "orders", "g"));
         }
         Ran restored = Ran.command(
                 "g\n",
-                PageCommand.of("operations/archive.md", "archive restore --store")
+                PageCommand.of("operations/archive.md", "archive restore --store file:")
                         .local(
                                 "file:/mnt/backup/orders",
                                 archive,

@@ -70,7 +70,7 @@ import org.jspecify.annotations.Nullable;
  * disk writes, state machines and futures, writing snapshots, transferring snapshots, and event listeners. They do not
  * keep the process alive, so let {@code main} wait as long as the node is to serve ({@link #awaitClosed}). Two more
  * threads serve all nodes of the process: one watches for callbacks that block them ({@code
- * docs/guides/state-machines.md}), the other asks the configuration store every two seconds whether it answers. The
+ * docs/rules/state-machines.md}), the other asks the configuration store every two seconds whether it answers. The
  * node owns its configuration store and its transport, and closes them.
  */
 public final class HaNode implements AutoCloseable, Continuity.Source {

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  * groups. A dependent stage must therefore be short. Waiting there for another future of the same node fails at once
  * with an {@link IllegalStateException}: use {@code thenCompose}, or {@code thenApplyAsync} with an executor of your
  * own. A stage that blocks for a second is logged with its stack. While it blocks, other threads of the node complete
- * futures, so that time-outs are kept. {@code docs/guides/state-machines.md} has the rules for each kind of callback.
+ * futures, so that time-outs are kept. {@code docs/rules/state-machines.md} has the rules for each kind of callback.
  *
  * <p>Further rules for callbacks:
  *

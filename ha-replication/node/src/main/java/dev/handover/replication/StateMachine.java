@@ -90,7 +90,7 @@ public interface StateMachine {
     /**
      * Begins a snapshot of the present state, between two commands. It must return quickly, because commands wait for
      * it. The snapshot is written afterwards, while commands are applied: {@link StateSnapshot} and {@code
-     * docs/guides/state-machines.md} show the two ways. It is never called while the previous snapshot is being
+     * docs/rules/state-machines.md} show the two ways. It is never called while the previous snapshot is being
      * written. If it throws, this snapshot is skipped, an operator is warned, and it is called again later.
      *
      * @return null, the default, if this state machine takes no snapshots: its log then grows without limit, and is

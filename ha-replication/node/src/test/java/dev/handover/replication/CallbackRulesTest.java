@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The table of docs/guides/state-machines.md, as far as no other test covers a line of it. */
+/** The table of docs/rules/state-machines.md, as far as no other test covers a line of it. */
 @Simulated
 @Timeout(60)
 class CallbackRulesTest {

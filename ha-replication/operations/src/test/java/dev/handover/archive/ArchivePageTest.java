@@ -15,7 +15,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Java code of docs/operations/archive.md compiles with the imports that it has. */
+/** The Java code of docs/operations/archive.md and of its rules compiles with the imports that it has. */
 class ArchivePageTest {
     private static final Pattern CODE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
@@ -85,7 +85,7 @@ class ArchivePageTest {
         arguments.addAll(List.of("-classpath", System.getProperty("java.class.path"), "-d", directory.toString()));
         arguments.add(written("Given", GIVEN));
         arguments.add(written("Restoring", classOf("Restoring", RESTORE)));
-        Matcher code = CODE.matcher(ProjectFiles.page("operations/archive.md"));
+        Matcher code = CODE.matcher(ProjectFiles.page("operations/archive.md") + ProjectFiles.page("rules/archive.md"));
         int found = 0;
         while (code.find()) {
             String name = "Code" + ++found;

@@ -28,14 +28,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Java code of docs/guides/state-machines.md and the examples that it links to compile, and their tests pass. */
+/** The Java code of docs/rules/state-machines.md and the examples that it links to compile, and their tests pass. */
 @Timeout(300)
 @Tag(Tier.EXTENDED)
 class StateMachinesPageTest {
     private static final Pattern CODE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
     private static final Pattern TYPE = Pattern.compile("^(?:public )?(?:final )?class (\\w+)", Pattern.MULTILINE);
-    private static final Path EXAMPLES =
-            ProjectFiles.ROOT.resolve("ha-replication/shared/src/test/resources/state-machines");
+    private static final Path EXAMPLES = ProjectFiles.ROOT.resolve("examples/state-machines");
 
     @TempDir
     Path directory;
@@ -47,18 +46,15 @@ class StateMachinesPageTest {
         String classPath = directory + File.pathSeparator + System.getProperty("java.class.path");
         arguments.addAll(List.of("-proc:none", "-encoding", "UTF-8", "-Xlint:deprecation,unchecked,try", "-Werror"));
         arguments.addAll(List.of("-classpath", classPath, "-d", directory.toString()));
-        Matcher code = CODE.matcher(ProjectFiles.page("guides/state-machines.md"));
+        Matcher code = CODE.matcher(ProjectFiles.page("rules/state-machines.md"));
         while (code.find()) {
-            if (code.group(1).contains("static void main")) {
-                continue; // a recipe, which RecipesIT runs
-            }
             Matcher type = TYPE.matcher(code.group(1));
             assertThat(type.find()).as("a class in " + code.group(1)).isTrue();
             arguments.add(Files.writeString(directory.resolve(type.group(1) + ".java"), code.group(1))
                     .toString());
         }
         try (Stream<Path> examples = Files.list(EXAMPLES)) {
-            examples.map(Path::toString).forEach(arguments::add);
+            examples.map(Path::toString).filter(file -> file.endsWith(".java")).forEach(arguments::add);
         }
         int compiled = ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new));
         assertThat(compiled).isZero();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** The typed log of docs/guides/state-machines.md in an application context. */
+/** The typed log of docs/rules/state-machines.md in an application context. */
 @Timeout(60)
 class TypedLogBeanTest {
     record PlaceOrder(String article) {}
