@@ -17,16 +17,16 @@ import java.time.Duration;
  * <p>If a window has used the whole limit, and its latency is within half the tolerance of that under little load, the
  * limit doubles instead, as in TCP's slow start.
  *
- * @param initial limit at the start; default 20
- * @param min lowest limit; default 4. Too small: it takes long to recover from a pause of the other side
+ * @param initial limit at the start; default 25, as in Resilience4j
+ * @param min lowest limit; default 25. Too small: calls are refused when a healthy service becomes slower
  * @param max highest limit; default 200
  * @param window time between two changes of the limit; default 100 ms, and at least ten calls. Too short: noise changes
  *     the limit
  * @param tolerance latency that does not indicate a queue, as a multiple of the long-term latency; default 1.5
  */
 public record AdaptiveLimit(int initial, int min, int max, Duration window, double tolerance) {
-    /** The defaults: 20 at first, 4 to 200, 100 ms, 1.5. */
-    public static final AdaptiveLimit DEFAULTS = new AdaptiveLimit(20, 4, 200, Duration.ofMillis(100), 1.5);
+    /** The defaults: 25 at first, 25 to 200, 100 ms, 1.5. */
+    public static final AdaptiveLimit DEFAULTS = new AdaptiveLimit(25, 25, 200, Duration.ofMillis(100), 1.5);
 
     /** Checks the values. */
     public AdaptiveLimit {

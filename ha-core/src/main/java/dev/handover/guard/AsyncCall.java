@@ -173,7 +173,12 @@ final class AsyncCall<T extends @Nullable Object> {
         private final AtomicBoolean ended = new AtomicBoolean();
         private volatile @Nullable CompletionStage<T> stage;
         private volatile boolean emitted;
-        private volatile long lastElementNanos;
+        /** When the wait for the next element of a stream began. */
+        private volatile long waitingSince;
+
+        private volatile long firstElementNanos;
+        /** Whether the first element was counted as a success, because the breaker waited for its probes. */
+        private volatile boolean counted;
         /** Completes when the thread has returned that runs the call or subscribes; null if none is known. */
         private volatile @Nullable CompletableFuture<Boolean> returned;
 
@@ -181,6 +186,7 @@ final class AsyncCall<T extends @Nullable Object> {
             lasting = permit == layers.shared.bulkhead() ? permit : null;
             held = lasting == null ? permit : null;
             this.begin = begin;
+            waitingSince = begin;
             this.stamp = stamp;
         }
 
@@ -219,12 +225,13 @@ final class AsyncCall<T extends @Nullable Object> {
         private void subscribe(ReactiveAttempt reactive, @Nullable CallerContext restored) {
             CompletableFuture<Boolean> subscribed = new CompletableFuture<>();
             returned = subscribed;
+            reactive.onDemand = () -> waitingSince = layers.hasDefaultLimit ? layers.time.nanos() : waitingSince;
             try {
                 if (restored == null) {
-                    reactive.subscribe(this::element);
+                    reactive.subscribe(() -> element(reactive));
                 } else {
                     restored.get(() -> {
-                        reactive.subscribe(this::element);
+                        reactive.subscribe(() -> element(reactive));
                         return reactive;
                     });
                 }
@@ -234,9 +241,40 @@ final class AsyncCall<T extends @Nullable Object> {
             subscribed.complete(true);
         }
 
-        private void element() {
-            lastElementNanos = layers.time.nanos();
-            emitted = true;
+        private void element(ReactiveAttempt stream) {
+            waitingSince = layers.time.nanos();
+            stream.demand.decrementAndGet();
+            layers.silence.end();
+            if (!emitted) {
+                firstElementNanos = waitingSince - begin;
+                counted = layers.isProbing() && !isEnded();
+                emitted = true;
+                if (counted) {
+                    layers.succeeded(null, firstElementNanos, stamp, null);
+                }
+            }
+        }
+
+        /** Returns the time until the answer, which for a stream is its first element. */
+        private long latency() {
+            return emitted ? firstElementNanos : layers.time.nanos() - begin;
+        }
+
+        private void succeeded(@Nullable T value) {
+            if (counted) {
+                layers.leave(held, latency());
+            } else {
+                layers.succeeded(held, latency(), stamp, value);
+            }
+        }
+
+        /** Returns how much longer a stream may wait for an element; 0 if the time limit covers the whole call. */
+        private long leftForElement(ReactiveAttempt stream) {
+            if (layers.hasDefaultLimit && emitted && stream.demand.get() == 0) {
+                return layers.limitNanos();
+            }
+            boolean perElement = layers.hasDefaultLimit || layers.shared.limiter() != null;
+            return perElement ? waitingSince + layers.limitNanos() - layers.time.nanos() : 0;
         }
 
         /** A stream is not repeated after an element, because its subscriber would get elements twice. */
@@ -257,21 +295,20 @@ final class AsyncCall<T extends @Nullable Object> {
             if (!end()) {
                 return;
             }
-            long nanos = layers.time.nanos() - begin;
             if (failure == null) {
-                layers.succeeded(held, nanos, stamp, value);
+                succeeded(value);
                 answered(value, value != null || !(stage instanceof ReactiveAttempt));
             } else {
                 Throwable cause = Guard.unwrapped(failure);
-                layers.failed(held, nanos, stamp, cause);
+                layers.failed(held, latency(), stamp, cause);
                 retryOrFail(cause);
             }
         }
 
         @Override
         void expire() {
-            if (emitted && layers.shared.limiter() != null && !isEnded()) { // it limits the wait for each element
-                long left = lastElementNanos + layers.limitNanos() - layers.time.nanos();
+            if (stage instanceof ReactiveAttempt stream && !isEnded()) {
+                long left = leftForElement(stream);
                 if (left > 0) {
                     layers.time.after(left, this::expire);
                     return;
@@ -284,10 +321,11 @@ final class AsyncCall<T extends @Nullable Object> {
                     failed(layers.notBegun(held, nanos, waitedForHangingCalls()), true);
                     return;
                 }
-                GuardTimeoutException failure = layers.timedOut(held, nanos, stamp);
+                boolean isStream = stage instanceof ReactiveAttempt reactive && reactive.isStream();
+                GuardTimeoutException failure = layers.timedOut(held, latency(), stamp, isStream);
                 if (layers.interrupts()
-                        || (stage instanceof ReactiveAttempt reactive
-                                && (reactive.isStream() || layers.shared.limiter() != null))) {
+                        || isStream
+                        || (stage instanceof ReactiveAttempt && layers.shared.limiter() != null)) {
                     cancelStage();
                 }
                 release(nanos);
@@ -301,14 +339,14 @@ final class AsyncCall<T extends @Nullable Object> {
             }
             long nanos = layers.time.nanos() - begin;
             if (emitted) {
-                layers.succeeded(held, nanos, stamp, null);
+                succeeded(null);
                 cancelStage();
                 return;
             }
             // Resilience4j's operators do not count a cancelled subscription, so the application's breaker must not.
             boolean counts = !beaten && !(stage instanceof ReactiveAttempt && layers.shared.breaker() != null);
             boolean causedByService = !drop() || waitedForHangingCalls();
-            layers.givenUp(nanos, counts && causedByService && layers.isHang(nanos, result.isCancelled()));
+            layers.givenUp(nanos, counts && causedByService && layers.isHang(result.isCancelled()));
             cancelStage();
             release(nanos);
         }
@@ -324,7 +362,10 @@ final class AsyncCall<T extends @Nullable Object> {
                     && (queued.answersBefore < 0 || queued.answersBefore == layers.answers());
         }
 
-        /** Returns the permit of an attempt that was given up after this time, and may still run. */
+        /**
+         * Returns the permit of an attempt that was given up after this time, unless it blocks a thread. A stage alone
+         * withholds nothing, because its reply may be lost for good.
+         */
         private void release(long nanos) {
             CompletionStage<T> known = stage;
             CompletableFuture<Boolean> thread = Objects.requireNonNullElse(returned, NO_THREAD);
@@ -334,9 +375,13 @@ final class AsyncCall<T extends @Nullable Object> {
             }
             if (known == null || end.isDone()) {
                 layers.leave(held, -1);
+            } else if (thread.isDone() && lasting == null) {
+                layers.leave(held, -1);
+                layers.late.withoutThread.incrementAndGet();
+                end.thenRun(layers.late.withoutThread::decrementAndGet);
             } else {
                 long left = layers.limiter == null ? Long.MAX_VALUE : layers.limitNanos() - nanos;
-                layers.late.add(held, lasting != null, layers.permits(), end, left);
+                layers.late.add(held, lasting != null, layers.permits(), lasting == null ? thread : end, left);
             }
         }
 

@@ -225,7 +225,7 @@ final class Endpoint<T> {
 
         /** Ends a call that its caller has cancelled, or has ended by a deadline. */
         void givenUp(boolean cancelled) {
-            if (guard.layers().isHang(time.nanos() - begin, cancelled) && outcome.compareAndSet(false, true)) {
+            if (guard.layers().isHang(cancelled) && outcome.compareAndSet(false, true)) {
                 detector.failed(number, probe, "its caller gave up waiting for the answer");
             }
             abandoned(false);

@@ -35,9 +35,10 @@ import org.jspecify.annotations.Nullable;
  * <li><b>time limit</b>: releases the permit of a call when it gives up the call, which counts as a failure.
  * </ul>
  *
- * <p>A call also counts as a failure if its caller gives up a wait that is longer than usual. As many calls as the
- * bulkhead has permits may still run after they were given up. Further ones keep their permits until one of them ends,
- * so a guard blocks at most twice its bulkhead, plus its reserve.
+ * <p>A call that its caller gives up counts as a failure only when the service has answered nothing for the time limit,
+ * from the first such call. As many calls as the bulkhead has permits may still block a thread after they were given
+ * up. Further ones keep their permits until one of them ends, so a guard blocks at most twice its bulkhead, plus its
+ * reserve.
  *
  * <p>A refused call throws a {@link GuardRefusedException}: it was not made. A call that was given up throws a {@link
  * GuardTimeoutException}. Exceptions of the call itself reach the caller unchanged.
@@ -188,7 +189,7 @@ public final class Guard {
             } else if (layers.shared.breaker() == null) {
                 long nanos = layers.time.nanos() - begin;
                 layers.leave(held, -1);
-                layers.givenUp(nanos, layers.isHang(nanos, true));
+                layers.givenUp(nanos, layers.isHang(true));
             } else {
                 layers.failed(held, layers.time.nanos() - begin, stamp, e);
             }

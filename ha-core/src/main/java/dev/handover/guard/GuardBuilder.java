@@ -51,6 +51,7 @@ public final class GuardBuilder {
     private boolean setsBreaker;
     private boolean setsBulkhead;
     private boolean setsTimeLimit;
+    private boolean setsDuration;
     private @Nullable Supplier<? extends CompletionStage<?>> probe;
 
     GuardBuilder(String name) {
@@ -166,6 +167,8 @@ public final class GuardBuilder {
      * Default 2 s. Too short: slow answers are discarded and requested again;
      * too long: permits are held by calls whose callers have gone. More than a hundred years, such as {@code
      * ChronoUnit.FOREVER.getDuration()}, means no time limit.
+     *
+     * <p>A limit that is set here covers a whole stream. The default covers the wait for each of its elements.
      */
     public GuardBuilder timeLimit(Duration limit) {
         if (limit.isNegative() || limit.isZero()) {
@@ -173,6 +176,7 @@ public final class GuardBuilder {
                     "time limit " + limit + " is not above 0; use more, or withoutTimeLimit()");
         }
         setsTimeLimit = true;
+        setsDuration = true;
         timeLimit = LongDurations.isForEver(limit) ? null : limit;
         return this;
     }
@@ -186,7 +190,7 @@ public final class GuardBuilder {
 
     /**
      * Lets a call that was given up continue without a permit: its future is not cancelled, and its thread in an
-     * executor is not interrupted. By default, both are done. The number of such calls is {@linkplain Guard bounded}.
+     * executor is not interrupted. By default, both are done. The number of such threads is {@linkplain Guard bounded}.
      */
     public GuardBuilder withoutInterrupts() {
         setsTimeLimit = true;
@@ -316,6 +320,7 @@ public final class GuardBuilder {
                 newReserve,
                 rateLimit,
                 newLimiter,
+                !setsDuration && shared.limiter() == null,
                 newRetry(target, shared.retry()),
                 shared,
                 notCarriedOut,

@@ -22,6 +22,11 @@ final class HungProbes {
         this.time = time;
     }
 
+    /** Records that a call has ended without an outcome, so another one can be a probe. */
+    synchronized void returned() {
+        state = null;
+    }
+
     /**
      * Records a refused call. If the same probes are still in progress after the duration of a slow call, they are
      * given up.

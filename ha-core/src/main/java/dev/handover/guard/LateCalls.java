@@ -18,6 +18,9 @@ final class LateCalls {
     /** Overdue calls that keep their permit to the end: blocking ones, and those in the application's bulkhead. */
     final AtomicInteger overdueWithPermit = new AtomicInteger();
 
+    /** Stages that were given up and have not ended. They block no thread, so they are only shown. */
+    final AtomicInteger withoutThread = new AtomicInteger();
+
     private final AtomicInteger otherOverdue = new AtomicInteger();
     private final Time time;
     private final Consumer<@Nullable Bulkhead> release;
@@ -74,7 +77,7 @@ final class LateCalls {
 
     /** Returns the number of calls that were given up and still run. */
     int givenUp() {
-        return givenUp;
+        return givenUp + withoutThread.get();
     }
 
     int overdue() {

@@ -39,7 +39,8 @@ final class Layers implements BlockingCall.Counter {
     private static final Logger LOG = Loggers.of(Guard.class);
     private static final long SOONEST_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long LATEST_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long EARLY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    /** The silence after which a service hangs, for a guard without a time limit. */
+    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** The default of {@link GuardBuilder#notCarriedOut}. */
     static final Predicate<Exception> NO_FAILURE = failure -> false;
@@ -52,10 +53,14 @@ final class Layers implements BlockingCall.Counter {
     final @Nullable Bulkhead bulkhead;
     final @Nullable Bulkhead reserve;
     final @Nullable TimeLimiter limiter;
+    /** Whether the time limit is the default, which covers only the wait for an element that a subscriber wants. */
+    final boolean hasDefaultLimit;
+
     final @Nullable Deadlines deadlines;
     final @Nullable Retry retry;
     final ApplicationLayers shared;
     final LateCalls late;
+    final Silence silence = new Silence();
     final Budget retries = new Budget(GuardBuilder.RETRY_PERCENT);
     final LongAdder unaffordable = new LongAdder();
     private final @Nullable BooleanSupplier rateLimit;
@@ -102,6 +107,7 @@ final class Layers implements BlockingCall.Counter {
             @Nullable Bulkhead reserve,
             @Nullable BooleanSupplier rateLimit,
             @Nullable TimeLimiter limiter,
+            boolean hasDefaultLimit,
             @Nullable Retry retry,
             ApplicationLayers shared,
             Predicate<? super Exception> notCarriedOut,
@@ -117,6 +123,7 @@ final class Layers implements BlockingCall.Counter {
         this.reserve = reserve;
         this.rateLimit = rateLimit;
         this.limiter = limiter;
+        this.hasDefaultLimit = hasDefaultLimit;
         this.retry = retry;
         this.shared = shared;
         this.notCarriedOut = notCarriedOut;
@@ -139,6 +146,9 @@ final class Layers implements BlockingCall.Counter {
             breakerLog.check(breaker);
             CircuitBreaker.State state = breaker.getState(); // a breaker refuses calls just before it shows as open
             state = state == CircuitBreaker.State.CLOSED ? CircuitBreaker.State.OPEN : state;
+            if (state == CircuitBreaker.State.OPEN) {
+                silence.end(); // a service that gets no calls cannot answer
+            }
             throw new GuardOpenException(name, state.toString(), closedAgainIn(breaker));
         }
         RateLimiter rate = shared.rateLimiter();
@@ -236,6 +246,7 @@ final class Layers implements BlockingCall.Counter {
     void succeeded(@Nullable Bulkhead held, long nanos, long stamp, @Nullable Object result) {
         leave(held, nanos);
         succeeded.increment();
+        silence.end();
         long mean = meanNanos;
         meanNanos = mean == 0 ? nanos : mean + (nanos - mean) / 16; // an estimate, so lost updates do no harm
         notifyLayer(breaker, known -> known.onResult(elapsed(nanos, stamp), TimeUnit.NANOSECONDS, result));
@@ -247,7 +258,12 @@ final class Layers implements BlockingCall.Counter {
 
     void failed(@Nullable Bulkhead held, long nanos, long stamp, Throwable failure) {
         leave(held, -1);
-        (isAnswer(failure) ? succeeded : failed).increment();
+        if (isAnswer(failure)) {
+            succeeded.increment();
+            silence.end();
+        } else {
+            failed.increment();
+        }
         notifyLayer(breaker, known -> known.onError(elapsed(nanos, stamp), TimeUnit.NANOSECONDS, failure));
         notifyLayer(limiter, known -> known.onError(failure));
         notifyLayer(shared.rateLimiter(), known -> known.onError(failure));
@@ -267,10 +283,12 @@ final class Layers implements BlockingCall.Counter {
         }
     }
 
-    GuardTimeoutException timedOut(@Nullable Bulkhead held, long nanos, long stamp) {
+    GuardTimeoutException timedOut(@Nullable Bulkhead held, long nanos, long stamp, boolean ofStream) {
         sample(held, nanos);
         failed.increment();
-        GuardTimeoutException failure = new GuardTimeoutException(name, limit());
+        GuardTimeoutException failure = ofStream && hasDefaultLimit
+                ? GuardTimeoutException.silentStream(name, limit())
+                : new GuardTimeoutException(name, limit());
         notifyLayer(
                 breaker,
                 known -> known.onError(elapsed(nanos, stamp), TimeUnit.NANOSECONDS, recordable(known, failure)));
@@ -320,17 +338,18 @@ final class Layers implements BlockingCall.Counter {
     }
 
     /**
-     * Returns whether a call hangs that its caller gives up after this time. A deadline counts unless it is shorter
-     * than a usual answer. A cancellation may also mean that the caller has lost interest, so it must come clearly
-     * later.
+     * Records that a caller gives up a call, and returns whether the service hangs: it has answered nothing for the time
+     * limit, from the first such call. Without a time limit, only a caller's deadline says that an answer was due.
      */
-    boolean isHang(long nanos, boolean cancelled) {
-        if (!cancelled) {
-            return nanos > meanNanos;
-        }
-        long quarter = limitNanos() / 4;
-        long usual = answers() == 0 ? quarter : meanNanos;
-        return limiter != null && nanos >= Math.max(2 * usual, Math.min(quarter, EARLY_NANOS));
+    boolean isHang(boolean cancelled) {
+        return limiter != null
+                ? silence.givenUp(time.nanos()) >= limitNanos()
+                : !cancelled && silence.givenUp(time.nanos()) >= SILENCE_NANOS;
+    }
+
+    /** Returns whether the guard's own breaker waits for the outcomes of its probes. */
+    boolean isProbing() {
+        return breaker != null && shared.breaker() == null && breaker.getState() == CircuitBreaker.State.HALF_OPEN;
     }
 
     long answers() {
@@ -398,6 +417,7 @@ final class Layers implements BlockingCall.Counter {
         leave(held, -1);
         if (breaker != null) {
             breaker.releasePermission();
+            probes.returned();
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.handover.guard;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,12 +13,26 @@ import org.jspecify.annotations.Nullable;
  * @hidden
  */
 public abstract class ReactiveAttempt extends CompletableFuture<@Nullable Object> {
+    /** Elements of a stream that were requested and have not arrived. */
+    final AtomicLong demand = new AtomicLong();
+
+    /** Runs when a subscriber that had no demand begins to wait again. */
+    volatile Runnable onDemand = () -> {};
+
     /** Creates an attempt that has not subscribed yet. */
     protected ReactiveAttempt() {}
 
     /** Returns whether the publisher may have many elements. Such an attempt is always cancelled at a time-out. */
     protected boolean isStream() {
         return false;
+    }
+
+    /** Records a request of a stream's subscriber. While it wants no element, the service is not late. */
+    protected final void requested(long elements) {
+        if (demand.get() == 0) {
+            onDemand.run();
+        }
+        demand.updateAndGet(open -> open + elements < open ? Long.MAX_VALUE : open + elements);
     }
 
     /** Subscribes. A stream runs the task before it passes on each element. */

@@ -5,8 +5,8 @@
  *   other side. With the retry inside, pauses would hold permits.
  * - The time limit does not interrupt the caller's thread, because an interrupt closes a `FileChannel` that the thread
  *   uses.
- * - A call that its caller gives up is cancelled at once, so its real outcome is never known. The time that it has
- *   taken decides whether it hung. Letting it run to the time limit would keep connections for callers that have gone.
+ * - A call that its caller gives up is cancelled at once, so its real outcome is never known. Only the silence of
+ *   the whole service shows a hang. Letting the call run on would keep connections for callers that have gone.
  * - The breaker uses a monotonic clock. With Resilience4j's wall clock set back by an hour, it would stay open for an
  *   hour.
  * - Commands that are forwarded to the leader have no guard. A breaker would refuse what the new leader is about to

@@ -34,7 +34,7 @@ class AdaptiveLimitTest {
 
     @Test
     void shouldAdmitAFirstBurstUpToTheInitialLimit() {
-        assertThat(admittedOfFifty(Guard.named("a"))).isEqualTo(20);
+        assertThat(admittedOfFifty(Guard.named("a"))).isEqualTo(25);
         AdaptiveLimit larger = new AdaptiveLimit(50, 4, 200, Duration.ofMillis(100), 1.5);
         assertThat(admittedOfFifty(Guard.named("a").bulkhead(larger))).isEqualTo(50);
     }
@@ -49,13 +49,13 @@ class AdaptiveLimitTest {
     @Test
     void shouldAdmitABurstAtAHealthyServiceWithinThreeWindows() {
         Gradient gradient = new Gradient(AdaptiveLimit.DEFAULTS, TIME_LIMIT);
-        assertThat(after(gradient, 3, 1000)).isEqualTo(160);
+        assertThat(after(gradient, 3, 1000)).isEqualTo(200);
     }
 
     @Test
     void shouldNotDoubleForAServiceThatHangsFromTheStart() {
         Gradient gradient = new Gradient(AdaptiveLimit.DEFAULTS, TIME_LIMIT);
-        assertThat(gradient.window((double) TIME_LIMIT.toNanos(), 20)).isEqualTo(20);
+        assertThat(gradient.window((double) TIME_LIMIT.toNanos(), 25)).isEqualTo(25);
     }
 
     @Test
@@ -90,7 +90,7 @@ class AdaptiveLimitTest {
         for (int i = 0; i < 100; i++) {
             gradient.window(CALL_NANOS, 3);
         }
-        assertThat(gradient.limit()).isEqualTo(20);
+        assertThat(gradient.limit()).isEqualTo(25);
     }
 
     @Property(tries = 200)

@@ -32,7 +32,7 @@ class GuardMetricsTest {
                         .tag("name", "late")
                         .gauge()
                         .value())
-                .isEqualTo(20);
+                .isEqualTo(25);
         assertThat(meters.get("resilience4j.circuitbreaker.calls")
                         .tag("name", "late")
                         .tag("kind", "successful")

@@ -107,7 +107,7 @@ class HangingServiceTest {
 
     @Test
     void shouldCountRefusalsOnceTheCallsThatHoldThePermitsAreOverdue() {
-        Guard guard = afterGoodCalls(stock());
+        Guard guard = afterGoodCalls(stock().bulkhead(20));
         for (int i = 0; i < 20; i++) {
             blocking(guard);
         }
@@ -153,43 +153,57 @@ class HangingServiceTest {
         for (int i = 0; i < 100; i++) {
             guard.run(() -> time.advance(Duration.ofMillis(20)));
         }
-        assertThat(guard.status().limit()).isEqualTo(20);
+        assertThat(guard.status().limit()).isEqualTo(25);
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "OR_TIMEOUT, 90, 0",
-        "OR_TIMEOUT, 110, 1",
-        "COMPLETE_ON_TIMEOUT, 90, 0",
-        "COMPLETE_ON_TIMEOUT, 110, 1",
-        "CANCEL, 240, 0",
-        "CANCEL, 260, 1"
-    })
-    void shouldCountACallThatItsCallerGivesUpLate(Caller caller, int millis, int counted) {
+    @EnumSource
+    void shouldCountCallsThatAreGivenUpOnlyAfterASilenceOfTheTimeLimit(Caller caller) {
         Guard guard = afterGoodCalls(stock());
         CompletableFuture<String> answer = new CompletableFuture<>();
-        giveUp(caller, millis, guard.stage(() -> answer));
+        giveUp(caller, 1900, guard.stage(() -> answer));
         assertThat(answer).isCancelled();
-        giveUp(caller, millis, guard.stageOrElse(CompletableFuture::new, failure -> "fallback"));
-        time.advance(LIMIT);
-        assertThat(failures(guard)).isEqualTo(2 * counted);
-        assertThat(guard.status().failed()).isEqualTo(2L * counted);
+        giveUp(caller, 1999, guard.stage(CompletableFuture::new));
+        assertThat(failures(guard)).isZero();
+
+        giveUp(caller, 1, guard.stage(CompletableFuture::new));
+        giveUp(caller, 1, guard.stageOrElse(CompletableFuture::new, failure -> "fallback"));
+        assertThat(failures(guard)).isEqualTo(2);
+
+        guard.run(() -> {});
+        time.advance(Duration.ofHours(1));
+        giveUp(caller, 1900, guard.stage(CompletableFuture::new));
+        assertThat(guard.status().failed())
+                .as("an answer has ended the silence")
+                .isEqualTo(2);
         assertThat(guard.status().inUse()).isZero();
     }
 
     @Test
-    void shouldBePatientWithCancellationsIfAnswersAreSlowOrUnknown() {
-        Guard guard = stock().build();
-        giveUp(Caller.CANCEL, 990, guard.stage(CompletableFuture::new));
-        guard.run(() -> time.advance(Duration.ofMillis(800)));
-        giveUp(Caller.CANCEL, 1500, guard.stage(CompletableFuture::new));
+    void shouldTakeAnIgnoredExceptionForAnAnswer() {
+        Guard guard = stock().ignoreExceptions(IOException.class::isInstance).build();
+        for (int i = 0; i < 5; i++) {
+            giveUp(Caller.CANCEL, 1500, guard.stage(CompletableFuture::new));
+            guard.stage(() -> CompletableFuture.failedFuture(new IOException()));
+        }
+        assertThat(failures(guard)).isZero();
+    }
+
+    @Test
+    void shouldNotCountCancellationsWithoutATimeLimit() {
+        Guard guard = stock().withoutTimeLimit().build();
+        for (int i = 0; i < 5; i++) {
+            giveUp(Caller.CANCEL, 5000, guard.stage(CompletableFuture::new));
+        }
         assertThat(failures(guard)).isZero();
     }
 
     @ParameterizedTest
     @CsvSource({"10, 0", "1000, 1"})
-    void shouldCountABlockingCallThatIsInterruptedLate(int millis, int counted) {
+    void shouldCountABlockingCallThatIsInterruptedInASilence(int millis, int counted) {
         Guard guard = afterGoodCalls(stock());
+        giveUp(Caller.CANCEL, 0, guard.stage(CompletableFuture::new));
+        time.advance(Duration.ofSeconds(1));
         assertThatThrownBy(() -> guard.call(() -> {
                     time.advance(Duration.ofMillis(millis));
                     throw new InterruptedException();
@@ -208,7 +222,7 @@ class HangingServiceTest {
                 .build();
         Guard guard = afterGoodCalls(stock().in(
                         GuardRegistry.sharing(CircuitBreakerRegistry.of(Map.of("stock", settings)), null, null, null)));
-        for (int i = 0; i < (recordsTimeOuts ? 50 : 100); i++) { // or else as slow calls
+        for (int i = 0; i < 2 + (recordsTimeOuts ? 50 : 100); i++) { // or else as slow calls
             giveUp(Caller.OR_TIMEOUT, 1000, guard.stage(CompletableFuture::new));
         }
         assertThat(guard.status().breaker()).isEqualTo("open");
@@ -221,12 +235,12 @@ class HangingServiceTest {
         giveUp(Caller.OR_TIMEOUT, 1000, guard.submit(oneThread, this::hang));
         guard.submit(oneThread, this::hang);
         time.advance(LIMIT);
-        assertThat(failures(guard)).isEqualTo(3);
+        assertThat(failures(guard)).as("not the one that its caller gave up").isEqualTo(2);
 
         guard.submit(oneThread, this::hang);
         guard.run(() -> {});
         time.advance(LIMIT);
-        assertThat(failures(guard)).as("although only some calls hang").isEqualTo(4);
+        assertThat(failures(guard)).as("although only some calls hang").isEqualTo(3);
         assertThat(blocked).hasValue(1);
     }
 
@@ -272,14 +286,24 @@ class HangingServiceTest {
     void shouldReturnAWithheldPermitWhenAnyCallEnds() {
         Guard guard = stock().bulkhead(1).withoutInterrupts().build();
         CompletableFuture<String> oldest = new CompletableFuture<>();
-        guard.stage(() -> oldest);
+        begun(() -> guard.submit(threads, () -> blocked.incrementAndGet() + oldest.join()));
         time.advance(LIMIT);
-        guard.stage(CompletableFuture::new);
+        begun(() -> guard.submit(threads, this::hang));
         time.advance(LIMIT);
         refuse(guard, 1);
         oldest.complete("late");
-        assertThat(guard.status().inUse()).isZero();
+        Await.until("the permit is returned", () -> guard.status().inUse() == 0);
         assertThat(guard.status().givenUp()).isOne();
+    }
+
+    @Test
+    void shouldWithholdNoPermitForLostReplies() {
+        Guard guard = stock().bulkhead(1).withoutInterrupts().build();
+        for (int i = 0; i < 5; i++) {
+            guard.stage(CompletableFuture::new);
+            time.advance(LIMIT);
+            assertThat(guard.status().inUse()).isZero();
+        }
     }
 
     @Test
@@ -333,7 +357,7 @@ class HangingServiceTest {
     @EnumSource
     void shouldEjectAnEndpointWhoseCallersGiveUp(Caller caller) {
         try (EndpointGroup<String> group = group().build()) {
-            for (int i = 0; i < 5; i++) {
+            for (int i = 0; i < 2 + 5; i++) { // the first two are within the time limit
                 giveUp(caller, 1000, group.stage(endpoint -> new CompletableFuture<>()));
             }
             assertThat(group.stage(CompletableFuture::completedFuture)).isCompletedWithValue("b");

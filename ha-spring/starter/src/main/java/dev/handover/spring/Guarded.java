@@ -45,8 +45,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p>Method security and Resilience4j's annotations also apply outside of the guard.
  *
- * <p>A {@code Flux} counts as one call, and is retried only before its first element. The guard's own time limit covers
- * the whole stream, and the application's time limiter the wait for each element.
+ * <p>A {@code Flux} counts as one call, and is retried only before its first element. The default time limit and the
+ * application's time limiter cover the wait for each element. A time limit that you set on the guard covers the whole
+ * stream.
  * A plain {@code Future} is polled, at most every 20 ms.
  *
  * <p>Properties match every spelling of the name: {@code handover.guards.stockservice} configures the guard

@@ -108,6 +108,7 @@ final class GuardedPublishers {
                 }
             }));
             parts.accept(Flux.defer(() -> isDone() ? Flux.empty() : call)
+                    .doOnRequest(this::requested)
                     .doOnNext(element -> onElement.run())
                     .doOnComplete(() -> complete(null))
                     .doOnError(this::completeExceptionally)

@@ -23,7 +23,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param timeLimit Time after which an asynchronous call is given up; 0 for no limit. A blocking call only counts as
  *     a failure then, so its client needs a time-out. The default does not apply with a Resilience4j layer of the
- *     application. Default: 2s.
+ *     application. A value that you set covers a whole stream, and the default the wait for each element. Default: 2s.
  * @param interrupts Whether a call that is given up is cancelled, or its thread interrupted.
  * @param controlReserve Number of calls of control traffic that are allowed when the bulkhead is full; 0 for none.
  *     Default: 2.
@@ -133,8 +133,8 @@ public record GuardProperties(
     /**
      * A limit that adapts to the latency of the calls.
      *
-     * @param initial Adaptive limit of concurrent calls at the start. Default: 20, within min and max.
-     * @param min Smallest adaptive limit. Default: 4.
+     * @param initial Adaptive limit of concurrent calls at the start. Default: 25, within min and max.
+     * @param min Smallest adaptive limit. Default: 25, or initial or max if that is lower.
      * @param max Largest adaptive limit. Default: 200.
      * @param window Time between two changes of the adaptive limit. Default: 100ms.
      * @param tolerance Latency up to which calls are not considered to wait for each other, as a multiple of the
@@ -148,8 +148,8 @@ public record GuardProperties(
             @Nullable Double tolerance) {
         private AdaptiveLimit limit() {
             AdaptiveLimit defaults = AdaptiveLimit.DEFAULTS;
-            int least = or(min, defaults.min());
             int most = or(max, defaults.max());
+            int least = or(min, Math.max(1, Math.min(defaults.min(), or(initial, most))));
             return new AdaptiveLimit(
                     or(initial, Math.max(least, Math.min(most, defaults.initial()))),
                     least,

@@ -128,8 +128,8 @@ class GuardPropertiesTest {
             bulkhead.max-concurrent-calls=0 | handover.guards.inventory.bulkhead.max-concurrent-calls: bulkhead of 0 calls lets nothing through; use 1 or more
             bulkhead.adaptive.min=300 | handover.guards.inventory.bulkhead.adaptive.max: max 200 is below min 300; raise it, or lower min
             bulkhead.adaptive.min=0 | handover.guards.inventory.bulkhead.adaptive.min: min 0 is below 1; use 1 or more
-            bulkhead.adaptive.max=3 | handover.guards.inventory.bulkhead.adaptive.max: max 3 is below min 4
-            bulkhead.adaptive.initial=201 | handover.guards.inventory.bulkhead.adaptive.initial: initial 201 is not within min 4 and max 200
+            bulkhead.adaptive.max=0 | handover.guards.inventory.bulkhead.adaptive.max: max 0 is below min 1
+            bulkhead.adaptive.initial=201 | handover.guards.inventory.bulkhead.adaptive.initial: initial 201 is not within min 25 and max 200
             bulkhead.adaptive.window=0s | handover.guards.inventory.bulkhead.adaptive.window: window PT0S is no time
             bulkhead.adaptive.tolerance=0.5 | handover.guards.inventory.bulkhead.adaptive.tolerance: tolerance 0.5 is below 1
             circuit-breaker.failure-rate-threshold=0 | handover.guards.inventory.circuit-breaker.failure-rate-threshold: failureRateThreshold 0.0 is no percentage; use above 0, up to 100
@@ -167,6 +167,15 @@ class GuardPropertiesTest {
                         "handover.guards.inventory.retry.max-attempts=2",
                         "handover.guards.inventory.retry.wait-duration=3s")
                 .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
+    void shouldKeepALoneLimitBelowTheDefaultMinimum() {
+        runner.withPropertyValues(
+                        "handover.guards.a.bulkhead.adaptive.initial=8", "handover.guards.b.bulkhead.adaptive.max=10")
+                .run(context -> assertThat(context.getBean(GuardRegistry.class).guards())
+                        .extracting(guard -> guard.status().limit())
+                        .containsExactly(8, 10));
     }
 
     @Test

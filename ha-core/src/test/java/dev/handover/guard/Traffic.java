@@ -1,0 +1,111 @@
+package dev.handover.guard;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/**
+ * Generates the calls of one service from a seed: a rate, up to four routes with streams, deadlines and cancellations,
+ * latencies that change every 15 s, and lost replies. The callers of the first route wait long enough for an answer.
+ */
+final class Traffic {
+    private static final IOException FAILURE = new IOException("the service fails");
+    private static final TimeoutException DEADLINE = new TimeoutException("the caller's deadline");
+
+    enum Health {
+        HEALTHY,
+        HANGS,
+        FAILS
+    }
+
+    /** A kind of call. With 0 elements it is no stream, and with a deadline of 0 its caller never gives up. */
+    record Route(int elements, int deadlineMillis, boolean cancels, boolean canBeCancelled) {}
+
+    /** One call, whose answer or each of whose elements takes this long. */
+    record Call(Route route, int millis, Health health) {
+        CompletionStage<Object> stage(Time time) {
+            if (route.elements > 0) {
+                return new ReactiveAttempt() {
+                    @Override
+                    protected void subscribe(Runnable onElement) {
+                        requested(Long.MAX_VALUE);
+                        answer(time, this, onElement);
+                    }
+                };
+            }
+            CompletableFuture<Object> reply = new CompletableFuture<>();
+            answer(time, reply, () -> {});
+            return route.canBeCancelled ? reply : reply.minimalCompletionStage();
+        }
+
+        void answer(Time time, CompletableFuture<Object> reply, Runnable onElement) {
+            long each = MILLISECONDS.toNanos(millis);
+            if (health == Health.FAILS) {
+                time.after(each, () -> reply.completeExceptionally(FAILURE));
+            } else if (health == Health.HEALTHY) {
+                for (int element = 1; element <= route.elements; element++) {
+                    time.after(element * each, () -> {
+                        if (!reply.isDone()) {
+                            onElement.run();
+                        }
+                    });
+                }
+                time.after(Math.max(1, route.elements) * each, () -> reply.complete("tea"));
+            }
+        }
+
+        void giveUpLater(Time time, CompletableFuture<Object> result) {
+            if (route.deadlineMillis > 0) {
+                time.after(
+                        MILLISECONDS.toNanos(route.deadlineMillis),
+                        route.cancels ? () -> result.cancel(true) : () -> result.completeExceptionally(DEADLINE));
+            }
+        }
+    }
+
+    private final SplittableRandom random;
+    private final ManualTime time;
+    private final List<Route> routes = new ArrayList<>();
+    private final int perSecond;
+    private final double lostShare;
+
+    Traffic(long seed, ManualTime time) {
+        this.time = time;
+        random = new SplittableRandom(seed);
+        perSecond = random.nextInt(5, 40);
+        lostShare = random.nextBoolean() ? 0 : 0.02;
+        for (int count = random.nextInt(1, 5); routes.size() < count; ) {
+            int deadline = routes.isEmpty() ? random.nextInt(1000, 1900) : random.nextInt(20, 600);
+            routes.add(new Route(
+                    random.nextInt(4) == 0 ? random.nextInt(2, 12) : 0,
+                    random.nextInt(3) == 0 ? 0 : deadline,
+                    random.nextBoolean(),
+                    random.nextBoolean()));
+        }
+    }
+
+    void run(int seconds, Health health, Consumer<Call> caller) {
+        for (int left = seconds; left > 0; left -= 15) {
+            int[] usualMillis = routes.stream()
+                    .mapToInt(route -> random.nextBoolean() ? random.nextInt(10, 60) : random.nextInt(300, 800))
+                    .toArray();
+            long end = time.nanos() + SECONDS.toNanos(Math.min(15, left));
+            while (time.nanos() < end) {
+                int route = random.nextInt(routes.size());
+                int millis = (int) (usualMillis[route] * random.nextDouble(0.8, 1.2));
+                caller.accept(
+                        new Call(routes.get(route), millis, random.nextDouble() < lostShare ? Health.HANGS : health));
+                time.advance(Duration.ofNanos((long) (-Math.log(1 - random.nextDouble()) * 1e9 / perSecond)));
+            }
+        }
+    }
+}
