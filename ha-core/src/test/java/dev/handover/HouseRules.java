@@ -128,6 +128,15 @@ public final class HouseRules {
                 .because("loggers of dev.handover.logging.Loggers escape line breaks in what comes from elsewhere")
                 .allowEmptyShould(true)
                 .check(classes);
+        noClasses()
+                .that()
+                .doNotHaveSimpleName("OneLineLogger")
+                .should()
+                .dependOnClassesThat()
+                .haveFullyQualifiedName("org.slf4j.spi.LoggingEventBuilder")
+                .because("SLF4J 1.7 lacks the fluent API; use Loggers.log")
+                .allowEmptyShould(true)
+                .check(classes);
         assertThat(CommonPool.usesIn(classes))
                 .as("uses of the JDK's common pool, which the application may block; use Timers or an executor")
                 .isEmpty();

@@ -1,8 +1,11 @@
 package dev.handover.logging;
 
+import dev.handover.logging.internal.Libraries;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
+import org.slf4j.spi.LocationAwareLogger;
 
 /**
  * Provides the loggers of this library. Many log messages contain text from elsewhere, such as names, addresses,
@@ -12,8 +15,19 @@ import org.slf4j.event.Level;
 public final class Loggers {
     private static final char DELETE = 0x7f;
     private static final char LAST_CONTROL = 0x9f;
+    private static final boolean HAS_SLF4J_2 = hasSlf4j2();
 
     private Loggers() {}
+
+    private static boolean hasSlf4j2() {
+        try {
+            Class.forName("org.slf4j.helpers.AbstractLogger");
+            return true;
+        } catch (ClassNotFoundException e) {
+            Libraries.require("SLF4J 1.7.36", "org.slf4j", () -> Level.INFO.toInt());
+            return false;
+        }
+    }
 
     /** Returns the logger of a class. */
     public static Logger of(Class<?> type) {
@@ -22,7 +36,19 @@ public final class Loggers {
 
     /** Returns the logger with this name. */
     public static Logger of(String name) {
-        return new OneLineLogger(LoggerFactory.getLogger(name));
+        Logger logger = LoggerFactory.getLogger(name);
+        return HAS_SLF4J_2 ? new OneLineLogger(logger) : OlderSlf4jLogger.around(logger);
+    }
+
+    /** Logs at a level that the caller chooses, for which SLF4J 1.7 has no method. The last argument may be a cause. */
+    public static void log(Logger log, Level level, String pattern, @Nullable Object... arguments) {
+        switch (level.toInt()) { // a switch on the enum would load a class, perhaps without memory
+            case LocationAwareLogger.TRACE_INT -> log.trace(pattern, arguments);
+            case LocationAwareLogger.DEBUG_INT -> log.debug(pattern, arguments);
+            case LocationAwareLogger.INFO_INT -> log.info(pattern, arguments);
+            case LocationAwareLogger.WARN_INT -> log.warn(pattern, arguments);
+            default -> log.error(pattern, arguments);
+        }
     }
 
     /**
@@ -33,7 +59,7 @@ public final class Loggers {
      */
     public static void failure(Logger log, Level level, String pattern, Object about, Throwable failure) {
         try {
-            log.atLevel(level).setCause(failure).log(pattern, about);
+            log(log, level, pattern, about, failure);
         } catch (OutOfMemoryError e) {
             // The thread continues, and logs the next failure if there is memory by then.
         }

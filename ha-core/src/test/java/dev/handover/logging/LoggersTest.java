@@ -103,6 +103,22 @@ class LoggersTest {
     }
 
     @Test
+    void shouldDoTheSameWithTheApiOfSlf4j17() {
+        Logger older = OlderSlf4jLogger.around(target);
+        older.debug("not {}", "seen");
+        older.info(MarkerFactory.getMarker("audit"), "marked {}", FORGED);
+        older.info("all of {}", (Object) new String[] {"a", FORGED});
+        Loggers.log(older, org.slf4j.event.Level.WARN, "{} {} {}", 1, null, "{}", new IOException());
+        older.error(FORGED, new IOException());
+        assertThat(written()).containsExactly("marked " + ESCAPED, "all of [a, " + ESCAPED + "]", "1 null {}", ESCAPED);
+        assertThat(appender.list)
+                .filteredOn(event -> event.getThrowableProxy() != null)
+                .extracting(ILoggingEvent::getLevel)
+                .containsExactly(Level.WARN, Level.ERROR);
+        assertThat(caller).isEqualTo("shouldDoTheSameWithTheApiOfSlf4j17");
+    }
+
+    @Test
     void shouldNameTheCallerAndObeyTheLevel() {
         log.debug("not {}", "seen");
         log.info("seen");

@@ -480,17 +480,18 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
             }
             // A release transfers many groups at once. Their lines have the same checkpoint, so one is enough.
             boolean isRoutine = failover.failure() == Failure.HAND_OVER && !failover.equals(recorded.get(0));
-            LOG.atLevel(isRoutine ? Level.DEBUG : Level.INFO)
-                    .log(
-                            "[{} {}] recorded failover from {} to {} in epoch {}: {}, {}; checkpoint {}",
-                            failover.group(),
-                            self,
-                            failover.from(),
-                            failover.to() == null ? "a node that is not known" : failover.to(),
-                            failover.epoch(),
-                            failover.failure().title(),
-                            measured + (recorded.size() > 1 ? " (one of " + recorded.size() + " new records)" : ""),
-                            checkpoint);
+            Loggers.log(
+                    LOG,
+                    isRoutine ? Level.DEBUG : Level.INFO,
+                    "[{} {}] recorded failover from {} to {} in epoch {}: {}, {}; checkpoint {}",
+                    failover.group(),
+                    self,
+                    failover.from(),
+                    failover.to() == null ? "a node that is not known" : failover.to(),
+                    failover.epoch(),
+                    failover.failure().title(),
+                    measured + (recorded.size() > 1 ? " (one of " + recorded.size() + " new records)" : ""),
+                    checkpoint);
         }
     }
 

@@ -114,7 +114,7 @@ final class VoterMonitor {
             if (problem.isEmpty()) {
                 LOG.info("[{}] all voters answer: {}", self, next.voters());
             } else {
-                LOG.atLevel(early ? Level.INFO : Level.WARN).log("[{}] {}", self, problem);
+                Loggers.log(LOG, early ? Level.INFO : Level.WARN, "[{}] {}", self, problem);
             }
         }
         if (!differenceReported && now - changedNanos >= TIMEOUT_NANOS) {

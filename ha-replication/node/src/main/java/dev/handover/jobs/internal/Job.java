@@ -455,7 +455,7 @@ public final class Job {
             warns = warnedNanos == 0 || environment.nanoTime() - warnedNanos >= WARNING_NANOS;
             warnedNanos = warns ? environment.nanoTime() : warnedNanos;
         }
-        LOG.atLevel(warns ? Level.WARN : Level.DEBUG).log("{} of '{}': {}", name, leadership.name(), explanation);
+        Loggers.log(LOG, warns ? Level.WARN : Level.DEBUG, "{} of '{}': {}", name, leadership.name(), explanation);
     }
 
     synchronized void countMissed() {

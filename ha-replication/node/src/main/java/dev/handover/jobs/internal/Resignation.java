@@ -284,8 +284,11 @@ final class Resignation {
                                 reason,
                                 String.valueOf(failure));
                     } else {
-                        LOG.atLevel(reason.cause == Cause.UNSCHEDULED ? Level.INFO : Level.WARN)
-                                .log("{}. Another instance has it now", reason);
+                        Loggers.log(
+                                LOG,
+                                reason.cause == Cause.UNSCHEDULED ? Level.INFO : Level.WARN,
+                                "{}. Another instance has it now",
+                                reason);
                     }
                 });
     }

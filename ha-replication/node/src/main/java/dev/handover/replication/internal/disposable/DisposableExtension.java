@@ -262,12 +262,13 @@ public final class DisposableExtension implements NodeExtension {
         try {
             environment.get(elections, nanos, TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.atLevel(isNeeded ? Level.WARN : Level.DEBUG)
-                    .log(
-                            "[{}] cannot close its elections, because that was not confirmed in time ({})."
-                                    + " If no other instance runs, the next one waits for the store lease",
-                            node.self(),
-                            IoErrors.reason(e));
+            Loggers.log(
+                    LOG,
+                    isNeeded ? Level.WARN : Level.DEBUG,
+                    "[{}] cannot close its elections, because that was not confirmed in time ({})."
+                            + " If no other instance runs, the next one waits for the store lease",
+                    node.self(),
+                    IoErrors.reason(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // the other steps of closing follow
         }

@@ -207,10 +207,11 @@ final class ElectionRestart implements Restarter {
         return register.store(RestartRules.close(last, Math.max(1, servedIndex)))
                 .thenApply(isClosed -> {
                     if (isClosed) {
-                        LOG.atLevel(replica.node().electionLines().level(replica.group(), Level.INFO, "has closed"))
-                                .log(
-                                        "{} has closed the election; the next instance continues at once",
-                                        replica.label());
+                        Loggers.log(
+                                LOG,
+                                replica.node().electionLines().level(replica.group(), Level.INFO, "has closed"),
+                                "{} has closed the election; the next instance continues at once",
+                                replica.label());
                     }
                     return isClosed;
                 });

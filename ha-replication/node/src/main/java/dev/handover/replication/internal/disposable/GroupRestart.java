@@ -259,8 +259,12 @@ final class GroupRestart {
         if (!hasLoggedWait && lasts) {
             hasLoggedWait = true;
             // The absence of a leader, or the rollback, is the warning.
-            LOG.atLevel(replica.node().electionLines().level(replica.group(), Level.INFO, "waits for its restart"))
-                    .log("{} {}", replica.label(), awaited());
+            Loggers.log(
+                    LOG,
+                    replica.node().electionLines().level(replica.group(), Level.INFO, "waits for its restart"),
+                    "{} {}",
+                    replica.label(),
+                    awaited());
             otherGroups.store();
         }
         boolean defers = !NetworkParts.largerThanThatOf(replica).isEmpty(); // D11: the larger part goes first

@@ -393,9 +393,12 @@ public final class ElectionRegisters implements PolledRegisters {
                     })
                     .exceptionally(failure -> {
                         boolean isUnanswered = RegisterGroups.cause(failure) instanceof IOException;
-                        LOG.atLevel(isUnanswered ? Level.DEBUG : Level.ERROR)
-                                .setCause(failure)
-                                .log("election {} gets no store lease", group);
+                        Loggers.log(
+                                LOG,
+                                isUnanswered ? Level.DEBUG : Level.ERROR,
+                                "election {} gets no store lease",
+                                group,
+                                failure);
                         return null;
                     });
         });

@@ -75,8 +75,11 @@ public final class StopSequence {
         if (part == Part.NOT_BEGUN) {
             prepare();
             if (core.role().leads() && !core.isHandingOver()) {
-                LOG.atLevel(replica.node().electionLines().level(replica.group(), Level.INFO, "stops alone"))
-                        .log("{} stops without a hand-over: nobody else is there to lead", replica.label());
+                Loggers.log(
+                        LOG,
+                        replica.node().electionLines().level(replica.group(), Level.INFO, "stops alone"),
+                        "{} stops without a hand-over: nobody else is there to lead",
+                        replica.label());
             }
             enter(Part.HAND_OVER);
             advance();

@@ -128,6 +128,6 @@ public final class EventLog implements Consumer<HaEvent> {
     }
 
     private static void log(HaEvent event, Level level, String text) {
-        (level == Level.DEBUG ? STEPS : LOG).atLevel(level).log("[{} {}] {}", event.group(), event.node(), text);
+        Loggers.log(level == Level.DEBUG ? STEPS : LOG, level, "[{} {}] {}", event.group(), event.node(), text);
     }
 }

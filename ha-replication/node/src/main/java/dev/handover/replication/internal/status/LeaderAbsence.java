@@ -71,8 +71,12 @@ final class LeaderAbsence {
             absent = false;
             explanation = null;
             if (reported && now.fault() == null) {
-                LOG.atLevel(level(Level.INFO, "has a leader again"))
-                        .log("{} the group has a leader again: {}", replica.label(), now.leader());
+                Loggers.log(
+                        LOG,
+                        level(Level.INFO, "has a leader again"),
+                        "{} the group has a leader again: {}",
+                        replica.label(),
+                        now.leader());
             }
             return reported;
         }
@@ -96,7 +100,7 @@ final class LeaderAbsence {
             if (isExpected()) {
                 LOG.info("{} the leader has stopped in order before this node, which stops too", replica.label());
             } else {
-                LOG.atLevel(level(Level.WARN, "has no leader")).log("{} {}", replica.label(), explanation);
+                Loggers.log(LOG, level(Level.WARN, "has no leader"), "{} {}", replica.label(), explanation);
             }
         }
         return !reported;

@@ -77,7 +77,7 @@ final class RedundancyLog {
         writer.execute(() -> {
             String text = describe(now, why);
             Logger logger = level == Level.DEBUG ? EventLog.STEPS : LOG;
-            logger.atLevel(levels.apply(level, text)).log("{} {}", label, text);
+            Loggers.log(logger, levels.apply(level, text), "{} {}", label, text);
         });
     }
 

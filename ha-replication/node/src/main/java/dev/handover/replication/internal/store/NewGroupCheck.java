@@ -165,7 +165,7 @@ final class NewGroupCheck {
         waitsFor = waits;
         if (!(level + waits).equals(logged)) { // each problem is logged once at each level
             logged = level + waits;
-            LOG.atLevel(level).log("{} {}", replica.label(), waits);
+            Loggers.log(LOG, level, "{} {}", replica.label(), waits);
         }
         CompletableFuture<T> unknown = new CompletableFuture<>();
         replica.environment()

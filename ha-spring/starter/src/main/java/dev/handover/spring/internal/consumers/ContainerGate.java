@@ -132,11 +132,12 @@ final class ContainerGate {
                 look(isLast);
                 hasWarned = false;
             } catch (RuntimeException | LinkageError e) {
-                LOG.atLevel(hasWarned ? Level.DEBUG : Level.WARN)
-                        .setCause(e)
-                        .log(
-                                "The listener {} could not be started or stopped. This is repeated; check its broker",
-                                listener.name());
+                Loggers.log(
+                        LOG,
+                        hasWarned ? Level.DEBUG : Level.WARN,
+                        "The listener {} could not be started or stopped. This is repeated; check its broker",
+                        listener.name(),
+                        e);
                 hasWarned = true;
                 pause = RETRY;
             }
@@ -218,12 +219,13 @@ final class ContainerGate {
             }
         } catch (RuntimeException e) {
             keepFailedNanos = System.nanoTime();
-            LOG.atLevel(failedNanos == null ? Level.WARN : Level.DEBUG)
-                    .setCause(e)
-                    .log(
-                            "The broker could not be asked to keep the messages of the listener {}, which is held"
-                                    + " back. This is repeated; check the broker",
-                            listener.name());
+            Loggers.log(
+                    LOG,
+                    failedNanos == null ? Level.WARN : Level.DEBUG,
+                    "The broker could not be asked to keep the messages of the listener {}, which is held"
+                            + " back. This is repeated; check the broker",
+                    listener.name(),
+                    e);
         }
     }
 

@@ -273,7 +273,7 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
                 : "is not handed over before the stop: "
                         + (isAlone(log) ? "this instance is the only one in sync" : "no other instance has taken it");
         boolean isRepeated = log.isElection() && logged.merge(text, 1, Integer::sum) > MOST_EQUAL_LINES;
-        LOG.atLevel(isRepeated ? Level.DEBUG : Level.INFO).log("{} {}", log.group(), text);
+        Loggers.log(LOG, isRepeated ? Level.DEBUG : Level.INFO, "{} {}", log.group(), text);
     }
 
     private static boolean isAlone(ManagedLog log) {

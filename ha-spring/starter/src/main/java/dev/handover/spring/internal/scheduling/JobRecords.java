@@ -50,13 +50,14 @@ final class JobRecords {
         try {
             return in(beans);
         } catch (NoSuchBeanDefinitionException | UnsupportedOperationException e) {
-            LOG.atLevel(plan.needsRecord() ? Level.WARN : Level.DEBUG)
-                    .log(
-                            "{} has a schedule of its own on each instance, so a change of the"
-                                    + " leader can repeat or lose a run."
-                                    + " Give the application a configuration store with records (handover.store): {}",
-                            job.name(),
-                            e.getMessage());
+            Loggers.log(
+                    LOG,
+                    plan.needsRecord() ? Level.WARN : Level.DEBUG,
+                    "{} has a schedule of its own on each instance, so a change of the"
+                            + " leader can repeat or lose a run."
+                            + " Give the application a configuration store with records (handover.store): {}",
+                    job.name(),
+                    e.getMessage());
             return null;
         }
     }
