@@ -12,6 +12,7 @@ import dev.handover.replication.typed.TypedLog;
 import dev.handover.replication.typed.TypedStateMachine;
 import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
+import dev.handover.spring.Guarded;
 import dev.handover.spring.HandoverGroup;
 import dev.handover.spring.LeaderOnly;
 import dev.handover.spring.integration.SharedLockRegistry;
@@ -136,6 +137,7 @@ class Counter {
     }
 
     @GetMapping("/stock")
+    @Guarded("stock")
     @Cacheable(cacheNames = "stock", key = "'tea'")
     public String stock(@RequestParam String order) {
         return order;

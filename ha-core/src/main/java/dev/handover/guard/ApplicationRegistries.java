@@ -1,6 +1,7 @@
 package dev.handover.guard;
 
 import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Libraries;
 import io.github.resilience4j.bulkhead.Bulkhead;
 import io.github.resilience4j.bulkhead.BulkheadRegistry;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
@@ -8,6 +9,7 @@ import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.github.resilience4j.core.ContextPropagator;
 import io.github.resilience4j.core.Registry;
+import io.github.resilience4j.core.functions.Either;
 import io.github.resilience4j.ratelimiter.RateLimiter;
 import io.github.resilience4j.ratelimiter.RateLimiterRegistry;
 import io.github.resilience4j.retry.Retry;
@@ -20,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -50,6 +53,16 @@ final class ApplicationRegistries {
         this.retries = retries;
         this.rateLimiters = rateLimiters;
         this.propagators = List.copyOf(propagators);
+    }
+
+    /** Refuses Resilience4j 1, whose methods have other types. Each of its artifacts can have another version. */
+    static void checkVersion() {
+        Supplier<?> use = () -> List.of(
+                Either.class,
+                CircuitBreakerRegistry.ofDefaults().getAllCircuitBreakers(),
+                BulkheadRegistry.ofDefaults().getAllBulkheads(),
+                RetryRegistry.ofDefaults().getAllRetries());
+        Libraries.require("Resilience4j 2.2", "io.github.resilience4j", use);
     }
 
     @Nullable

@@ -82,6 +82,7 @@ public final class Guard {
 
     /** Returns a builder for a guard with this name and safe defaults. */
     public static GuardBuilder named(String name) {
+        ApplicationRegistries.checkVersion();
         return new GuardBuilder(name);
     }
 

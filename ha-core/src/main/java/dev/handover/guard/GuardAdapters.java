@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
 public final class GuardAdapters {
     private GuardAdapters() {}
 
+    /** Throws an {@link IllegalStateException} if Resilience4j is too old for guards. */
+    public static void checkVersion() {
+        ApplicationRegistries.checkVersion();
+    }
+
     /** Makes a reactive call. The observer gets its result before the first attempt begins, which may block. */
     public static void subscribe(
             Guard guard, Supplier<ReactiveAttempt> attempts, Consumer<CompletableFuture<@Nullable Object>> observer) {

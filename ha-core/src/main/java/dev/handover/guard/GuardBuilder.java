@@ -66,7 +66,7 @@ public final class GuardBuilder {
      * Changes the settings of Resilience4j's circuit breaker. By default it opens when half of the last 50 calls
      * failed, after at least 10 calls, or when 80 % took longer than the time limit. It stays open for 1 s, then twice
      * as long each time up to 30 s, then permits 3 probes. All exceptions count as failures, except refusals of inner
-     * guards and {@link FencedException}, which are answers. The clock is always the guard's own.
+     * guards and {@link FencedException}, which are answers. From Resilience4j 2.3 on, the clock is the guard's own.
      *
      * <p>Unless the settings name the exceptions to record, an HTTP status of 4xx other than 408 and 429 counts as a
      * success. It is read from {@code getStatusCode()}, {@code statusCode()} or {@code status()} of the exception or of
@@ -393,8 +393,7 @@ public final class GuardBuilder {
         IntervalFunction wait = chosen.getWaitIntervalFunctionInOpenState() == untouched // can be set only once
                 ? IntervalFunction.ofExponentialBackoff(Duration.ofSeconds(1), 2, Duration.ofSeconds(30))
                 : chosen.getWaitIntervalFunctionInOpenState();
-        return CircuitBreakerConfig.from(chosen)
-                .clock(time.clock())
+        return time.setIn(CircuitBreakerConfig.from(chosen))
                 .currentTimestampFunction(clock -> time.nanos(), TimeUnit.NANOSECONDS)
                 .waitIntervalFunctionInOpenState(opened -> {
                     long millis = LongDurations.boundedMillis(wait.apply(opened));

@@ -1,6 +1,7 @@
 package dev.handover.guard;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
+import io.github.resilience4j.core.IntervalBiFunction;
 import io.github.resilience4j.retry.RetryConfig;
 import java.time.Duration;
 import java.util.function.Predicate;
@@ -63,7 +64,14 @@ final class LongDurations {
 
         @Override
         public RetryConfig.Builder<Object> waitDuration(Duration wait) {
+            intervalFunction(null); // Resilience4j 2.2 refuses a wait beside the guard's default
             return super.waitDuration(bounded(wait));
+        }
+
+        @Override
+        public RetryConfig.Builder<Object> intervalBiFunction(IntervalBiFunction<Object> waits) {
+            intervalFunction(null);
+            return super.intervalBiFunction(waits);
         }
     }
 }

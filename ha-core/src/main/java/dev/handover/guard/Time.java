@@ -1,6 +1,7 @@
 package dev.handover.guard;
 
 import dev.handover.timing.Timers;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -42,6 +43,15 @@ abstract class Time {
 
     /** Runs the task later, on another thread. */
     abstract void after(long nanos, Runnable task);
+
+    /** Gives a breaker this clock, if Resilience4j accepts one. */
+    final CircuitBreakerConfig.Builder setIn(CircuitBreakerConfig.Builder breaker) {
+        try {
+            return breaker.clock(clock());
+        } catch (NoSuchMethodError e) { // before 2.3, every breaker waits by the wall clock
+            return breaker;
+        }
+    }
 
     /**
      * Returns the same time for Resilience4j. This clock is never set back, so a breaker is open for exactly as long as

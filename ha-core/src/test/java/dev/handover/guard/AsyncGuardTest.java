@@ -90,6 +90,7 @@ class AsyncGuardTest {
     }
 
     @Test
+    @NeedsBreakerClock
     void shouldFreeThePermitOfAProbeThatWasCancelled() {
         Guard guard = guard(g -> g.bulkhead(10));
         guard.circuitBreaker().orElseThrow().transitionToOpenState();

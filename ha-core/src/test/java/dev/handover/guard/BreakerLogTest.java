@@ -41,6 +41,7 @@ class BreakerLogTest {
     }
 
     @Test
+    @NeedsBreakerClock
     void shouldLogTheBeginningAndTheEndOfALongOutage() {
         calls(true, 31);
         assertThat(lines()).singleElement().asString().contains("[WARN]", "is open", "10 calls, 10 failed");
@@ -50,6 +51,7 @@ class BreakerLogTest {
     }
 
     @Test
+    @NeedsBreakerClock
     void shouldDelayTheWarningOfABreakerThatOpensAgainAtOnce() {
         calls(true, 2);
         calls(false, 0);

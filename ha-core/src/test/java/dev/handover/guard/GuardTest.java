@@ -94,6 +94,7 @@ class GuardTest {
     }
 
     @Test
+    @NeedsBreakerClock
     void shouldSayWhichGuardIsOpenAndWhenToComeBack() throws Exception {
         Guard guard = guard(g -> g);
         fail(guard, 10);
@@ -116,6 +117,7 @@ class GuardTest {
     }
 
     @Test
+    @NeedsBreakerClock
     void shouldStayOpenLongerEachTimeThatItsProbesFail() {
         Guard guard = guard(g -> g);
         fail(guard, 10);
@@ -370,6 +372,7 @@ class GuardTest {
     }
 
     @Test
+    @NeedsBreakerClock
     void shouldTryNewProbesWhereTheFirstOnesHang() throws Exception {
         Guard guard = guard(g -> g);
         fail(guard, 10);

@@ -106,6 +106,7 @@ class HangingServiceTest {
     }
 
     @Test
+    @NeedsBreakerClock
     void shouldCountRefusalsOnceTheCallsThatHoldThePermitsAreOverdue() {
         Guard guard = afterGoodCalls(stock().bulkhead(20));
         for (int i = 0; i < 20; i++) {

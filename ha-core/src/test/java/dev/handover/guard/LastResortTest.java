@@ -136,6 +136,7 @@ class LastResortTest {
     }
 
     @Test
+    @NeedsBreakerClock
     void shouldSayWhenTheNextOneIsAsked() {
         EndpointGroup<Instance> group = group(g -> g);
         allUp(false);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -79,6 +80,19 @@ class LongDurationsTest {
                 .isPresent();
         assertThat(guard(g -> g.retry(new RetrySettings(3, forEver, forEver))).retry())
                 .isPresent();
+    }
+
+    @Test
+    void shouldReplaceTheDefaultWaitsOfRetries() {
+        for (Guard guard : List.of(
+                guard(g -> g.retry(settings -> settings.waitDuration(Duration.ofSeconds(7)))),
+                guard(g -> g.retry(settings -> settings.intervalBiFunction((attempt, outcome) -> 7000L))))) {
+            assertThatThrownBy(() -> guard.idempotent().call(() -> {
+                        throw new IOException("down");
+                    }))
+                    .hasMessage("down");
+        }
+        assertThat(time.sleeps()).hasSize(4).containsOnly(Duration.ofSeconds(7));
     }
 
     @ParameterizedTest

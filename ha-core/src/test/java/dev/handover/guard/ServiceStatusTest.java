@@ -38,6 +38,7 @@ class ServiceStatusTest {
     }
 
     @Test
+    @NeedsBreakerClock
     void shouldBeUnknownAfterTheWaitWithoutAProbe() {
         Guard guard = Guard.named("payments").time(time).critical().build();
         assertThat(guard.serviceStatus().state()).isEqualTo(State.UNKNOWN);

@@ -3,10 +3,13 @@ package dev.handover.election;
 import dev.handover.election.zookeeper.QuietZooKeeperFactory;
 import dev.handover.election.zookeeper.ZooKeeperAccess;
 import dev.handover.election.zookeeper.ZooKeeperTls;
+import dev.handover.logging.internal.Libraries;
 import java.time.Duration;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
+import org.apache.zookeeper.AddWatchMode;
+import org.apache.zookeeper.client.ZKClientConfig;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the ZooKeeper client of an election if the application provides none. */
@@ -23,16 +26,17 @@ final class OwnClient {
      */
     static CuratorFramework create(
             String servers, Duration sessionTimeout, @Nullable ZooKeeperTls tls, ZooKeeperAccess access) {
+        Libraries.require("ZooKeeper's client 3.6", "org.apache.zookeeper", () -> AddWatchMode.class);
+        QuietZooKeeperFactory sessions = new QuietZooKeeperFactory();
+        ZKClientConfig config = tls == null ? null : tls.clientConfig(); // Curator 5.1 has no setting for it
         CuratorFrameworkFactory.Builder settings = CuratorFrameworkFactory.builder()
                 .connectString(servers)
-                .ensembleTracker(false)
                 .sessionTimeoutMs((int) Math.max(1, sessionTimeout.toMillis()))
                 .connectionTimeoutMs((int) Math.max(1, Math.min(CONNECT_MILLIS, sessionTimeout.toMillis())))
-                .zookeeperFactory(new QuietZooKeeperFactory())
+                .zookeeperFactory((hosts, millis, watcher, readOnly) ->
+                        sessions.newZooKeeper(hosts, millis, watcher, readOnly, config))
                 .retryPolicy(new RetryOneTime(100));
-        if (tls != null) {
-            settings.zkClientConfig(tls.clientConfig());
-        }
+        Libraries.require("Curator 5.1", "org.apache.curator", () -> settings.ensembleTracker(false));
         if (!access.credentials().isEmpty()) {
             settings.authorization(access.credentials());
         }

@@ -274,7 +274,7 @@ public final class ConnectionProbe implements AutoCloseable {
         } else {
             try (ClientX509Util util = new ClientX509Util()) {
                 context = util.createSSLContext(config);
-                checkHost = util.isServerHostnameVerificationEnabled(config);
+                checkHost = config.getBoolean(util.getSslHostnameVerificationEnabledProperty(), true);
             }
         }
         try (Socket dialled = open(server)) {

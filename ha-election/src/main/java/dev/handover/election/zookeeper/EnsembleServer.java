@@ -1,6 +1,7 @@
 package dev.handover.election.zookeeper;
 
 import dev.handover.io.internal.Addresses;
+import dev.handover.logging.internal.Libraries;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.server.NIOServerCnxnFactory;
 import org.apache.zookeeper.server.ServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
@@ -36,6 +38,7 @@ final class EnsembleServer implements EmbeddedServer {
             int tickMillis,
             int maxSessionMillis)
             throws IOException {
+        Libraries.require("ZooKeeper 3.9", "org.apache.zookeeper", () -> new WatchedEvent(null, null, null).getZxid());
         this.self = self;
         this.maxClientConnections = maxClientConnections;
         checkId(directory.toPath(), self.id());

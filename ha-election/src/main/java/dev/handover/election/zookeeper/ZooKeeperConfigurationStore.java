@@ -14,6 +14,7 @@ import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.StoreRefusedException;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Libraries;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -29,6 +30,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.zookeeper.AddWatchMode;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -536,6 +538,7 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
          * @throws IllegalArgumentException if an option is malformed or out of range; the message names the value
          */
         public ZooKeeperConfigurationStore build() {
+            Libraries.require("ZooKeeper's client 3.6", "org.apache.zookeeper", () -> AddWatchMode.class);
             check("session time-out", sessionTimeout);
             check("operation time-out", operationTimeout);
             check("watch refresh interval", watchRefreshInterval);

@@ -1,5 +1,6 @@
 package dev.handover.metrics;
 
+import dev.handover.logging.internal.Libraries;
 import dev.handover.replication.HaNode;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -10,7 +11,11 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
  * {@code io.micrometer:micrometer-registry-prometheus}, an optional dependency. Any thread.
  */
 public final class PrometheusMetrics implements AutoCloseable {
-    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    // The casts keep the JVM from loading the class before the check. Micrometer 1.12 has it in another package.
+    private final MeterRegistry registry = (MeterRegistry) Libraries.<Object>require(
+            "micrometer-registry-prometheus 1.13",
+            "io.micrometer",
+            () -> new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
     private final HandoverMetrics metrics;
 
     /** Creates the metrics of a node and all groups that it joins. They can be closed before or after the node. */
@@ -26,7 +31,7 @@ public final class PrometheusMetrics implements AutoCloseable {
 
     /** Returns the current values of all meters in the text format, version 0.0.4. */
     public String scrape() {
-        return registry.scrape();
+        return ((PrometheusMeterRegistry) registry).scrape();
     }
 
     /** Removes all meters. Closing twice has no effect. */

@@ -8,22 +8,15 @@ import dev.handover.Tier;
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
 import dev.handover.spring.integration.SharedLockRegistry;
-import java.io.ByteArrayOutputStream;
-import java.io.File;
 import java.io.IOException;
 import java.net.CookieManager;
 import java.net.http.HttpClient;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import javax.tools.ToolProvider;
 import org.h2.tools.Server;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -47,7 +40,10 @@ class SpringBootVersionsIT {
 
     private static final String TOO_OLD = "3.4.13";
     private static final String STARTER = "ha-spring-boot-starter";
-    private static final Duration LIMIT = Duration.ofSeconds(180);
+
+    /** The release of Spring Cloud for each line of Spring Boot. Its BOM chooses Resilience4j and Curator. */
+    private static final Map<String, String> CLOUD =
+            Map.of("3.5", "2025.0.0", "4.0", "2025.1.0", "4.1", "2025.1.6", "4.2", "2026.0.1");
 
     /** Classes that are loaded only with Spring Boot 4, and its Netty. */
     private static final Pattern ONLY_WITH_4 = Pattern.compile(".*\\.(Boot4Health(\\$.*)?|EventLoops\\$Netty42"
@@ -89,13 +85,15 @@ class SpringBootVersionsIT {
                 "org.springframework.security:spring-security-web",
                 "org.springframework.security:spring-security-config",
                 "io.micrometer:micrometer-registry-prometheus");
-        build.add("job", TOO_OLD, job);
+        build.add("job", TOO_OLD, "", job);
         for (String boot : VERSIONS) {
             String json = isBoot3(boot) ? jsonOfThePage() : "";
-            build.add("job", boot, job);
-            build.add("shop", boot, both + shop + json);
-            build.add("reactive", boot, both + reactive);
-            build.add("everything", boot, both + shop + json + reactive + rest);
+            String cloud = build.imports("org.springframework.cloud:spring-cloud-dependencies:"
+                    + CLOUD.getOrDefault(boot.substring(0, 3), "2026.0.1"));
+            build.add("job", boot, "", job);
+            build.add("shop", boot, cloud, both + shop + json);
+            build.add("reactive", boot, cloud, both + reactive);
+            build.add("everything", boot, cloud, both + shop + json + reactive + rest);
         }
         build.resolve();
     }
@@ -121,17 +119,8 @@ class SpringBootVersionsIT {
     @ParameterizedTest
     @FieldSource("VERSIONS")
     void shouldFindEverythingThatTheByteCodeRefersTo(String boot) throws IOException {
-        List<Path> classPath = build.classPath("everything", boot);
-        List<Path> own = classPath.stream()
-                .filter(jar -> jar.getFileName().toString().startsWith("ha-"))
-                .toList();
-        assertThat(own).hasSizeGreaterThan(10);
-        Map<String, Set<String>> problems = new TreeMap<>();
-        try (Linkage linkage = new Linkage(classPath)) {
-            for (Path jar : own) {
-                problems.putAll(linkage.problemsOf(jar));
-            }
-        }
+        Map<String, Set<String>> problems = build.linkageProblems("everything", boot);
+        problems.values().removeIf(OldestLibrariesIT::isOnlyTheBreakersClock);
         problems.keySet().removeIf(name -> name.startsWith("dev.handover.archive.s3.")); // needs the AWS SDK
         if (isBoot3(boot)) {
             assertThat(problems.keySet().removeIf(ONLY_WITH_4.asMatchPredicate()))
@@ -149,14 +138,14 @@ class SpringBootVersionsIT {
     @ParameterizedTest
     @FieldSource("VERSIONS")
     void shouldReadThePrivateFieldsOfSpring(String boot) throws IOException {
-        assertThat(application("everything", boot, "PrivateFields").succeed())
+        assertThat(build.application("everything", boot, "PrivateFields").succeed())
                 .contains("all fields were read")
                 .doesNotContain("WARN dev.handover");
     }
 
     @Test
     void shouldRefuseAnOlderVersionByName() throws IOException {
-        Program.Result result = application("job", TOO_OLD, "Job")
+        Program.Result result = build.application("job", TOO_OLD, "Job")
                 .with("--handover.voters=self")
                 .run();
         assertThat(result.exitCode()).isOne();
@@ -168,7 +157,7 @@ class SpringBootVersionsIT {
 
     @Test
     void shouldRunAJobWithoutOptionalLibrariesAndNameThoseForJson() throws IOException {
-        try (Child job = application("job", VERSIONS.get(0), "Job")
+        try (Child job = build.application("job", VERSIONS.get(0), "Job")
                 .with("--handover.voters=self")
                 .start()) {
             job.awaitLine("the job runs");
@@ -183,7 +172,7 @@ class SpringBootVersionsIT {
     @ParameterizedTest
     @FieldSource("VERSIONS")
     void shouldExplainWrongProperties(String boot) throws IOException {
-        Program.Result result = application("job", boot, "Job")
+        Program.Result result = build.application("job", boot, "Job")
                 .with("--handover.voters=self", "--handover.comand-timeout=1s", "--handover.heartbeat=soon")
                 .run();
         assertThat(result.output())
@@ -194,7 +183,8 @@ class SpringBootVersionsIT {
     @ParameterizedTest
     @FieldSource("VERSIONS")
     void shouldPassTheTestOfAReactiveApplication(String boot) throws IOException {
-        assertThat(application("reactive", boot, "ReactiveShop").succeed()).contains("Netty started on port");
+        assertThat(build.application("reactive", boot, "ReactiveShop").succeed())
+                .contains("Netty started on port");
     }
 
     /** Each version runs beside the one before it, takes its state and its leadership, and is then checked alone. */
@@ -210,7 +200,7 @@ class SpringBootVersionsIT {
         try {
             for (String boot : VERSIONS) {
                 try (RunningShop old = earlier) {
-                    earlier = new RunningShop(application("shop", boot, "Shop"), database, user);
+                    earlier = new RunningShop(build.application("shop", boot, "Shop"), database, user);
                     takeOver(boot, old, earlier);
                 }
                 checkApplication(boot, earlier);
@@ -284,24 +274,5 @@ class SpringBootVersionsIT {
                 .as("an action without its optional parameters, with %s", boot)
                 .contains("refused");
         assertThat(shop.process.lines()).as(boot).noneMatch(line -> line.contains(" ERROR "));
-    }
-
-    /** Compiles an application on the class path of a project, and returns its JVM. */
-    private static Program application(String project, String boot, String main) throws IOException {
-        Path home = Files.createTempDirectory(directory, main);
-        String classPath = build.classPath(project, boot).stream()
-                .map(Path::toString)
-                .collect(Collectors.joining(File.pathSeparator));
-        String source = "src/test/resources/versions/" + main + ".java";
-        ByteArrayOutputStream errors = new ByteArrayOutputStream();
-        Path classes = home.resolve("classes");
-        int code = ToolProvider.getSystemJavaCompiler()
-                .run(null, errors, errors, "-parameters", "-proc:none", "-cp", classPath, "-d", classes + "", source);
-        assertThat(code).as("%s compiles with %s: %s", main, boot, errors).isZero();
-        Path options = Files.writeString( // keeps the messages of failures short
-                home.resolve("options"), "-cp '" + classes + File.pathSeparator + classPath + "'");
-        return Program.java("-Xmx256m", "-Djava.io.tmpdir=" + home, "@" + options, project + "." + main)
-                .in(home)
-                .limit(LIMIT);
     }
 }

@@ -1,7 +1,10 @@
 package dev.handover.spring.versions;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.handover.ProjectFiles;
 import dev.handover.harness.Program;
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,9 +12,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 
 /**
  * Projects whose parent is {@code spring-boot-starter-parent}, and the class paths that Maven resolves for them. Their
@@ -21,6 +29,7 @@ import java.util.stream.Stream;
 final class UserBuild implements AutoCloseable {
     private static final Pattern ARTIFACT = Pattern.compile("</parent>.*?<artifactId>([^<]+)", Pattern.DOTALL);
     private static final Pattern VERSION = Pattern.compile("<version>([^<]+)");
+    private static final Pattern PACKAGE = Pattern.compile("package (\\w+);");
     private static final Pattern MODULE = Pattern.compile("<module>((?!examples|jmh|system-tests)[^<.]+)</module>");
 
     private final Path directory;
@@ -95,7 +104,14 @@ final class UserBuild implements AutoCloseable {
         return xml.toString();
     }
 
-    void add(String name, String boot, String dependencies) throws IOException {
+    /** Returns the XML that imports these BOMs, each {@code GROUP:ARTIFACT:VERSION}. */
+    String imports(String... boms) {
+        return "<dependencyManagement><dependencies>%s</dependencies></dependencyManagement>"
+                .formatted(dependencies(boms).replace("</version>", "</version><type>pom</type><scope>import</scope>"));
+    }
+
+    /** Adds a project, whose POM also has the XML of the settings. */
+    void add(String name, String boot, String settings, String dependencies) throws IOException {
         String project = name + "-" + boot;
         projects.add(project);
         Files.writeString(
@@ -110,10 +126,11 @@ final class UserBuild implements AutoCloseable {
                     <relativePath/>
                   </parent>
                   <groupId>shop</groupId><artifactId>%s</artifactId><version>1</version>
+                  %s
                   <dependencies>%s</dependencies>
                 </project>
                 """
-                        .formatted(boot, project, dependencies));
+                        .formatted(boot, project, settings, dependencies));
     }
 
     /** Resolves all projects with one run of Maven. */
@@ -141,6 +158,41 @@ final class UserBuild implements AutoCloseable {
         return Stream.of(entries.strip().split(File.pathSeparator))
                 .map(Path::of)
                 .toList();
+    }
+
+    /** Compiles an application on the class path of a project, and returns its JVM. */
+    Program application(String project, String boot, String main) throws IOException {
+        Path home = Files.createTempDirectory(directory, main);
+        String classPath =
+                classPath(project, boot).stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+        String source = "src/test/resources/versions/" + main + ".java";
+        ByteArrayOutputStream errors = new ByteArrayOutputStream();
+        Path classes = home.resolve("classes");
+        int code = ToolProvider.getSystemJavaCompiler()
+                .run(null, errors, errors, "-parameters", "-proc:none", "-cp", classPath, "-d", classes + "", source);
+        assertThat(code).as("%s compiles with %s: %s", main, boot, errors).isZero();
+        Path options = Files.writeString( // keeps the messages of failures short
+                home.resolve("options"), "-cp '" + classes + File.pathSeparator + classPath + "'");
+        String name = first(PACKAGE, Files.readString(Path.of(source)), "") + "." + main;
+        return Program.java("-Xmx256m", "-Djava.io.tmpdir=" + home, "@" + options, name)
+                .in(home)
+                .limit(Duration.ofSeconds(180));
+    }
+
+    /** Returns what Handover's classes refer to and do not find in a project, by class. */
+    Map<String, Set<String>> linkageProblems(String project, String boot) throws IOException {
+        List<Path> classPath = classPath(project, boot);
+        List<Path> own = classPath.stream()
+                .filter(jar -> jar.getFileName().toString().startsWith("ha-"))
+                .toList();
+        assertThat(own).hasSizeGreaterThan(10);
+        Map<String, Set<String>> problems = new TreeMap<>();
+        try (Linkage linkage = new Linkage(classPath)) {
+            for (Path jar : own) {
+                problems.putAll(linkage.problemsOf(jar));
+            }
+        }
+        return problems;
     }
 
     @Override

@@ -105,6 +105,7 @@ public final class HandoverGuardsAutoConfiguration {
     @ConditionalOnClass(
             name = {
                 "io.micrometer.core.instrument.binder.MeterBinder",
+                "io.github.resilience4j.core.functions.Either", // Resilience4j 1 lacks it, and has no guards
                 "io.github.resilience4j.micrometer.tagged.TaggedCircuitBreakerMetrics"
             })
     static class Metrics {

@@ -1,6 +1,7 @@
 package dev.handover.archive.s3;
 
 import dev.handover.archive.ArchiveStore;
+import dev.handover.logging.internal.Libraries;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -21,6 +22,7 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
@@ -74,6 +76,8 @@ public final class S3ArchiveStore implements ArchiveStore {
     private final S3Upload uploads;
 
     private S3ArchiveStore(S3Client client, String bucket, String prefix, String location) {
+        Libraries.require("the AWS SDK 2.30", "software.amazon.awssdk", () -> PutObjectRequest.builder()
+                .ifNoneMatch("*"));
         this.client = client;
         this.location = location;
         this.bucket = new S3Bucket(client, bucket);

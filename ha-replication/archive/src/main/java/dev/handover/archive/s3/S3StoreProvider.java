@@ -22,7 +22,7 @@ public final class S3StoreProvider implements ArchiveStoreProvider {
             return S3ArchiveStore.open(parsed);
         } catch (NoClassDefFoundError e) {
             throw new IOException(
-                    "the archive's store '" + location + "' needs the AWS SDK, which is not on the class path: add"
+                    "Handover needs the AWS SDK 2.30 or later for the archive's store '" + location + "': add"
                             + " software.amazon.awssdk:s3 and software.amazon.awssdk:url-connection-client, and for the"
                             + " role of a pod software.amazon.awssdk:sts. A program that"
                             + " is started with 'java -jar FILE' needs 'java -cp FILE:SDK/* MAINCLASS' for this (missing: "

@@ -5,6 +5,7 @@ import com.cronutils.model.definition.CronDefinitionBuilder;
 import com.cronutils.model.time.ExecutionTime;
 import com.cronutils.parser.CronParser;
 import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Libraries;
 import java.time.DateTimeException;
 import java.time.DayOfWeek;
 import java.time.Instant;
@@ -26,8 +27,6 @@ import org.slf4j.Logger;
 /** Parses the cron expressions of jobs in plain Java, which have Spring's six fields. */
 public final class CronExpressions {
     private static final Logger LOG = Loggers.of(CronExpressions.class);
-    private static final CronParser PARSER =
-            new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.SPRING53));
 
     /** Ends the search for a time that summer time always skips. */
     private static final int MOST_CHANGES = 100;
@@ -49,6 +48,7 @@ public final class CronExpressions {
 
     /** @throws IllegalArgumentException if the expression is malformed, or never matches */
     public static CronSchedule parse(String expression, ZoneId zone) {
+        Libraries.require("cron-utils 9.2", "com.cronutils", () -> parser());
         String text = expression.strip().replaceAll("\\s+", " ");
         try {
             List<Times> times = alternatives(asSpringReadsIt(text)).stream()
@@ -74,12 +74,16 @@ public final class CronExpressions {
         }
     }
 
+    private static CronParser parser() {
+        return new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.SPRING53));
+    }
+
     /** Returns the schedule that has this text in a record; null for an interval, or if it cannot be read. */
     static @Nullable CronSchedule ofRecord(String text) {
         int gap = text.lastIndexOf(' ');
         try {
             return gap < 0 ? null : parse(text.substring(0, gap), ZoneId.of(text.substring(gap + 1)));
-        } catch (IllegalArgumentException | DateTimeException e) {
+        } catch (IllegalArgumentException | IllegalStateException | DateTimeException e) {
             LOG.warn("A run that was due by the former schedule '{}' cannot be found: {}", text, e.getMessage());
             return null;
         }
@@ -107,7 +111,7 @@ public final class CronExpressions {
     private static Times times(String expression) {
         Matcher late = LATE_WEEKDAY.matcher(expression);
         if (!late.find() || !expression.split(" ", -1)[3].equals(late.group())) {
-            ExecutionTime times = ExecutionTime.forCron(PARSER.parse(expression));
+            ExecutionTime times = ExecutionTime.forCron(parser().parse(expression));
             return after -> times.nextExecution(after).orElse(null);
         }
         int day = Integer.parseInt(late.group(1));

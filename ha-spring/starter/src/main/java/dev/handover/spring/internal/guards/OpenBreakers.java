@@ -9,12 +9,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.util.ClassUtils;
 
 /** Finds the open circuit breakers of the application and of its guards, except those that were forced open. */
 public final class OpenBreakers {
     private final Set<CircuitBreakerRegistry> registries = new HashSet<>();
 
     public OpenBreakers(ListableBeanFactory beans) {
+        if (!ClassUtils.isPresent("io.github.resilience4j.core.functions.Either", Guard.class.getClassLoader())) {
+            return; // the registries of Resilience4j 1 have other methods
+        }
         beans.getBeanProvider(CircuitBreakerRegistry.class).forEach(registries::add);
         beans.getBeanProvider(GuardRegistry.class).forEach(registry -> registries.add(registry.circuitBreakers()));
         beans.getBeanProvider(Guard.class)

@@ -1,5 +1,6 @@
 package dev.handover.spring.internal.methods;
 
+import dev.handover.guard.GuardAdapters;
 import dev.handover.logging.Loggers;
 import dev.handover.spring.Guarded;
 import java.util.LinkedHashSet;
@@ -33,6 +34,7 @@ final class GuardedMethods {
     }
 
     void add(BeanFactory beans, Protection.On method, String bean) {
+        GuardAdapters.checkVersion(); // the guard may be built only at its first call
         String name = resolve(beans, method.name(), method, bean);
         byGuard.computeIfAbsent(name, any -> new LinkedHashSet<>()).add(method);
         if (name.startsWith("#") || name.startsWith("@") || name.contains("#{")) {
