@@ -2,6 +2,7 @@ import dev.handover.guard.Guard;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Properties;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
@@ -25,7 +26,9 @@ public class GuardedCall {
     }
 
     static String price(String url) throws SQLException {
-        try (var connection = DriverManager.getConnection(url);
+        Properties settings = new Properties(); // a socket ignores interrupts, so the driver needs a time-out
+        settings.put("NETWORK_TIMEOUT", "5000"); // H2's; for PostgreSQL, socketTimeout in seconds
+        try (var connection = DriverManager.getConnection(url, settings);
                 var row = connection.createStatement().executeQuery("SELECT 4.50")) {
             row.next();
             return "price " + row.getString(1);

@@ -51,6 +51,7 @@ class ManualFragmentsTest {
             new Reader("SharedPageTest", "start/spring-boot.md", "record Price"),
             new Reader("PartitionJobsTest", "guides/partitions.md", "import dev.handover.replication.HaNode;"),
             new Reader("NightlyJobPageIT", "guides/jobs.md", "import dev.handover.fencing"),
+            new Reader("GuardsPageIT", "guides/guards.md", "import dev.handover.spring"),
             new Reader("ReadmeStepsIT", "../README.md", "@RestController\nclass Stock"),
             new Reader("ColouredWorkTest", "guides/consumers.md", "import dev.handover.Registration"),
             new Reader("KafkaTest", "guides/consumers.md", "import dev.handover.spring"),

@@ -190,7 +190,10 @@ class RecipesIT {
         next("a: price 4.50");
 
         signal("STOP", "H2");
-        next("a: list price, because .*breaker is OPEN.*");
+        for (String cause : List.of("a call .* was given up", "guard .* breaker is OPEN")) {
+            String line = next("a: list price, because " + cause + ".*");
+            assertThat(ProjectFiles.page("guides/guards.md")).contains(line.replaceFirst("\\d+ ms$", "800 ms"));
+        }
         signal("CONT", "H2");
 
         next("a: price 4.50");
