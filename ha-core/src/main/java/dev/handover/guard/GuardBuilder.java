@@ -51,6 +51,7 @@ public final class GuardBuilder {
     private boolean setsBreaker;
     private boolean setsBulkhead;
     private boolean setsTimeLimit;
+    private boolean setsDuration;
     private @Nullable Supplier<? extends CompletionStage<?>> probe;
 
     GuardBuilder(String name) {
@@ -65,7 +66,7 @@ public final class GuardBuilder {
      * Changes the settings of Resilience4j's circuit breaker. By default it opens when half of the last 50 calls
      * failed, after at least 10 calls, or when 80 % took longer than the time limit. It stays open for 1 s, then twice
      * as long each time up to 30 s, then permits 3 probes. All exceptions count as failures, except refusals of inner
-     * guards and {@link FencedException}, which are answers. The clock is always the guard's own.
+     * guards and {@link FencedException}, which are answers. From Resilience4j 2.3 on, the clock is the guard's own.
      *
      * <p>Unless the settings name the exceptions to record, an HTTP status of 4xx other than 408 and 429 counts as a
      * success. It is read from {@code getStatusCode()}, {@code statusCode()} or {@code status()} of the exception or of
@@ -166,6 +167,8 @@ public final class GuardBuilder {
      * Default 2 s. Too short: slow answers are discarded and requested again;
      * too long: permits are held by calls whose callers have gone. More than a hundred years, such as {@code
      * ChronoUnit.FOREVER.getDuration()}, means no time limit.
+     *
+     * <p>A limit that is set here covers a whole stream. The default covers the wait for each of its elements.
      */
     public GuardBuilder timeLimit(Duration limit) {
         if (limit.isNegative() || limit.isZero()) {
@@ -173,6 +176,7 @@ public final class GuardBuilder {
                     "time limit " + limit + " is not above 0; use more, or withoutTimeLimit()");
         }
         setsTimeLimit = true;
+        setsDuration = true;
         timeLimit = LongDurations.isForEver(limit) ? null : limit;
         return this;
     }
@@ -186,7 +190,7 @@ public final class GuardBuilder {
 
     /**
      * Lets a call that was given up continue without a permit: its future is not cancelled, and its thread in an
-     * executor is not interrupted. By default, both are done. The number of such calls is {@linkplain Guard bounded}.
+     * executor is not interrupted. By default, both are done. The number of such threads is {@linkplain Guard bounded}.
      */
     public GuardBuilder withoutInterrupts() {
         setsTimeLimit = true;
@@ -316,6 +320,7 @@ public final class GuardBuilder {
                 newReserve,
                 rateLimit,
                 newLimiter,
+                !setsDuration && shared.limiter() == null,
                 newRetry(target, shared.retry()),
                 shared,
                 notCarriedOut,
@@ -388,8 +393,7 @@ public final class GuardBuilder {
         IntervalFunction wait = chosen.getWaitIntervalFunctionInOpenState() == untouched // can be set only once
                 ? IntervalFunction.ofExponentialBackoff(Duration.ofSeconds(1), 2, Duration.ofSeconds(30))
                 : chosen.getWaitIntervalFunctionInOpenState();
-        return CircuitBreakerConfig.from(chosen)
-                .clock(time.clock())
+        return time.setIn(CircuitBreakerConfig.from(chosen))
                 .currentTimestampFunction(clock -> time.nanos(), TimeUnit.NANOSECONDS)
                 .waitIntervalFunctionInOpenState(opened -> {
                     long millis = LongDurations.boundedMillis(wait.apply(opened));
