@@ -13,6 +13,8 @@ import dev.handover.leadership.LeadershipSource;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.replica.LeaderWork;
 import dev.handover.replication.internal.settings.NodeOptions;
+import dev.handover.replication.internal.values.ElectionRuns;
+import dev.handover.replication.internal.values.Move.Calls;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -77,10 +79,10 @@ public final class GroupLeadership implements LeadershipSource, Environment.Hold
 
     GroupLeadership(ReplicatedLog log, Duration failureTimeout, @Nullable LeaderWork work) {
         isOwn = work != null;
-        this.work = work != null ? work : new LeaderWork(Environment.ofHolder(log), Duration.ZERO);
         this.log = log;
         this.failureTimeout = failureTimeout;
         environment = Environment.ofHolder(log);
+        this.work = work != null ? work : new LeaderWork(environment, Duration.ZERO, new ElectionRuns(environment));
     }
 
     /** Returns the leadership of the replica as soon as there is one, and this object until then. */
@@ -113,7 +115,7 @@ public final class GroupLeadership implements LeadershipSource, Environment.Hold
      * @hidden
      */
     public Registration beginWork() {
-        return resolved().work.begin();
+        return resolved().work.runs().begin(() -> {});
     }
 
     /**
@@ -122,7 +124,8 @@ public final class GroupLeadership implements LeadershipSource, Environment.Hold
      * @hidden
      */
     public BooleanSupplier presentWork() {
-        return resolved().work.presentCalls();
+        var present = resolved().work.runs().present(Calls.ALL);
+        return () -> present.stream().anyMatch(run -> !run.ended().isDone());
     }
 
     /**

@@ -31,6 +31,7 @@ import dev.handover.replication.internal.state.SnapshotQuestion;
 import dev.handover.replication.internal.status.StatusBoard;
 import dev.handover.replication.internal.threads.Answer;
 import dev.handover.replication.internal.values.Copies;
+import dev.handover.replication.internal.values.Move.Calls;
 import dev.handover.replication.protocol.LogEntry;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -471,7 +472,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
     private boolean awaitsRuns(@Nullable NodeId target) {
         if (replica.guarantees().hasState()
                 || !leadership().patience().isZero()
-                || !node.shutdown().jobs().isRunning(group(), true)) {
+                || !node.colours().runsOf(group()).has(Calls.TICKS)) {
             return false;
         }
         List<NodeId> heirs = ReplicaLimits.heirs(status());

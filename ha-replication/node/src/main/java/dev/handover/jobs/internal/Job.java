@@ -4,6 +4,8 @@ import dev.handover.Registration;
 import dev.handover.internal.Environment;
 import dev.handover.leadership.Leadership;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.values.ElectionRuns;
+import dev.handover.replication.internal.values.Move.Calls;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -163,29 +165,27 @@ public final class Job {
         if (turn == null) {
             return isTick ? Refusal.BUSY : Refusal.NOT_LEADER;
         }
-        Registration counted = leadership.begin(Thread.currentThread(), interrupt);
-        // Any other call may be endless or one of many, so no instance waits for it.
-        boolean isScheduled = isTick || isExclusive;
-        Registration awaited = isScheduled ? leadership.succession().begin(this, isTick || isNested) : () -> {};
+        Calls ofApplication = isExclusive ? Calls.SCHEDULED : Calls.ALL;
+        Calls kind = tick != null ? tick.kind() : ofApplication;
+        ElectionRuns.Run counted = leadership.begin(kind, this, isTick || isNested, interrupt);
         Run run = null;
         try {
             Leadership.Leading leading = leadership.leading();
-            if (awaited != null && leading != null && isConfirmed(leading, isTick, isNested)) {
-                Registration watched = isScheduled
-                        ? leadership.succession().watch(this, () -> !leading.equals(leadership.leading()))
-                        : () -> {};
-                run = new Run(leading, tick, turn, List.of(watched, counted, awaited));
+            if (counted != null && leading != null && isConfirmed(leading, isTick, isNested)) {
+                if (kind != Calls.ALL) {
+                    leadership.watch(counted, leading);
+                }
+                run = new Run(leading, tick, turn, counted);
                 run.interruptAtLimit(interrupt);
                 return run;
             }
-            boolean isOpen = (leadership.leading() != null && awaited != null) || leadership.isVacant();
+            boolean isOpen = (leadership.leading() != null && counted != null) || leadership.isVacant();
             return isOpen && !leadership.isSuspended() ? Refusal.NO_LEADER : Refusal.NOT_LEADER;
         } finally {
             if (run == null) {
                 leave(turn);
-                counted.close();
-                if (awaited != null) {
-                    awaited.close();
+                if (counted != null) {
+                    counted.close();
                 }
             }
         }
@@ -233,9 +233,7 @@ public final class Job {
     }
 
     private synchronized boolean isTurnOfAnother() {
-        return turns.isEmpty()
-                ? leadership.succession().lingersElsewhere(this)
-                : turns.get(0).thread != Thread.currentThread();
+        return turns.isEmpty() ? leadership.lingersElsewhere(this) : turns.get(0).thread != Thread.currentThread();
     }
 
     private synchronized Turn enter() {
@@ -262,7 +260,7 @@ public final class Job {
         private final Leadership.Leading leading;
         private final Turn turn;
         /** What makes others wait for this run. */
-        private final List<Registration> waits;
+        private final Registration counted;
 
         private final @Nullable Tick tick;
         private final Instant start = environment.now();
@@ -271,11 +269,11 @@ public final class Job {
 
         private boolean isRecorded; // guarded by the job
 
-        private Run(Leadership.Leading leading, @Nullable Tick tick, Turn turn, List<Registration> waits) {
+        private Run(Leadership.Leading leading, @Nullable Tick tick, Turn turn, Registration counted) {
             this.leading = leading;
             this.tick = tick;
             this.turn = turn;
-            this.waits = waits;
+            this.counted = counted;
             synchronized (Job.this) {
                 continueHistory();
                 history = history.with(new LastRun(
@@ -367,7 +365,7 @@ public final class Job {
                 if (tick == null || (tick.hasReturned() && tick.canBeLost())) {
                     changed(); // no check is under way that would store the result
                 }
-                waits.forEach(Registration::close);
+                counted.close();
             }
             return outcome;
         }

@@ -128,13 +128,6 @@ public final class JobEngine implements Registration {
                 : "";
     }
 
-    boolean isRunning(String group, boolean includesFrequent) {
-        return Stream.concat(schedules.stream(), ending.stream())
-                .anyMatch(runs -> runs.isAtWork()
-                        && (includesFrequent || !runs.plan().isFrequent())
-                        && group(runs.job().leadership()).equals(group));
-    }
-
     <T> CompletableFuture<T> afterRuns(String group, Duration notice, Supplier<CompletableFuture<T>> transfer) {
         Resignation election;
         synchronized (this) {

@@ -2,27 +2,29 @@ package dev.handover.jobs.internal;
 
 import dev.handover.Registration;
 import dev.handover.internal.Environment;
-import dev.handover.io.SystemExit;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.replication.GroupLeadership;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.internal.NodeColours;
 import dev.handover.replication.internal.NodeEnvironments;
+import dev.handover.replication.internal.NodeJobPorts;
+import dev.handover.replication.internal.values.ElectionRuns;
+import dev.handover.replication.internal.values.LingeringRuns;
+import dev.handover.replication.internal.values.Move;
+import dev.handover.replication.internal.values.Move.Calls;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,28 +46,24 @@ public final class JobLeadership {
      */
     record Predecessor(String name, @Nullable Instant until) {}
 
-    private record Call(@Nullable Thread thread, Runnable interrupt, CompletableFuture<Void> ended) {
-        /** Returns whether this call stops the application itself, and therefore cannot end first. */
-        boolean awaitsStop(Thread stopper) {
-            return thread != null && (thread == stopper || SystemExit.isCalledBy(thread));
-        }
-    }
-
     private final String name;
     private final LeadershipSource source;
     private final String self;
     private final BooleanSupplier followsLeader;
     private final Environment environment;
-    private final Succession succession;
+
+    /** Null without a node. */
+    private final @Nullable LingeringRuns lingering;
+
     private final long createdNanos;
     private final List<Job> jobs = new CopyOnWriteArrayList<>();
-    private final List<Call> calls = new ArrayList<>(); // guarded by itself
+
     /** Grows when a suspension begins and when it ends, so it is odd during one. */
     private final AtomicInteger phase = new AtomicInteger();
     /** Since when calls have waited for a confirmation; 0 if the last one got it. */
     private final AtomicLong doubtedNanos = new AtomicLong();
 
-    private volatile CallGate gate = new CallGate();
+    private volatile ElectionRuns runs;
     private volatile boolean isDraining;
     // Guarded by this:
     private @Nullable Predecessor predecessor;
@@ -94,7 +92,11 @@ public final class JobLeadership {
             BooleanSupplier followsLeader,
             Environment environment,
             @Nullable HaNode node) {
-        succession = new Succession(node, source);
+        Object election = source instanceof GroupLeadership group ? group.log().group() : source;
+        runs = node == null
+                ? new ElectionRuns(environment)
+                : NodeColours.of(node).runsOf(election);
+        lingering = node == null ? null : NodeJobPorts.of(node).lingering();
         this.name = name;
         this.source = source;
         this.self = self;
@@ -152,17 +154,17 @@ public final class JobLeadership {
         return environment;
     }
 
-    Succession succession() {
-        return succession;
+    ElectionRuns runs() {
+        return runs;
     }
 
     /** Notes a message listener that consumes only while this instance leads. */
     public void addListener(String listener) {
-        succession.addDependent(listener);
+        runs.dependents().add(listener);
     }
 
     void add(Job job) {
-        succession.addDependent(job.name());
+        runs.dependents().add(job.name());
         jobs.add(job);
     }
 
@@ -170,9 +172,9 @@ public final class JobLeadership {
         jobs.remove(job);
     }
 
-    /** Sets the gate of its election, before the first call. */
-    void share(CallGate shared) {
-        gate = shared;
+    /** Sets the runs of an election that has several names, before the first call. */
+    void share(ElectionRuns shared) {
+        runs = shared;
     }
 
     // ---- who leads
@@ -187,7 +189,7 @@ public final class JobLeadership {
     Leadership.@Nullable Leading leading() {
         int begun = phase.get();
         Leadership now = source.current();
-        if (gate.isClosed() && now instanceof Leadership.Leading) {
+        if (runs.isTransferring() && now instanceof Leadership.Leading) {
             now = new Leadership.Unsure(environment.now(), name + " is being transferred");
         }
         note(now, !(now instanceof Leadership.Leading) && followsLeader.getAsBoolean());
@@ -293,58 +295,53 @@ public final class JobLeadership {
     // ---- calls and stops
 
     /**
-     * Lets a stop and the next leader wait for a call until the registration is closed. The caller checks its
-     * leadership afterwards.
+     * Lets a stop and the next leader wait for asynchronous work until the registration is closed. The caller checks
+     * its leadership afterwards.
      *
-     * @param thread null for asynchronous work
-     * @param interrupt asks the call to end; may be run after it has ended
+     * @param interrupt asks the work to end; may be run after it has ended
      */
-    public Registration begin(@Nullable Thread thread, Runnable interrupt) {
-        return begin(thread, interrupt, () -> CompletableFuture.completedFuture(null));
+    public Registration begin(Runnable interrupt) {
+        return showToReplica(runs.begin(interrupt));
     }
 
-    /** @param aftermath what a stop and the next leader also wait for, once the registration is closed */
-    Registration begin(@Nullable Thread thread, Runnable interrupt, Supplier<CompletableFuture<?>> aftermath) {
-        Call call = new Call(thread, interrupt, new CompletableFuture<>());
-        synchronized (calls) {
-            calls.add(call);
+    /** Counts a call on this thread, as {@link ElectionRuns} describes; null if it must not begin. */
+    ElectionRuns.@Nullable Run begin(Calls kind, Job job, boolean continues, Runnable interrupt) {
+        ElectionRuns.Run run = runs.begin(kind, job.id(), continues, interrupt);
+        return run == null ? null : showToReplica(run);
+    }
+
+    /** The replica of an unknown node does not share these runs, and must keep its next leader waiting, too. */
+    private ElectionRuns.Run showToReplica(ElectionRuns.Run run) {
+        if (lingering == null && source instanceof GroupLeadership group) {
+            run.ended().thenRun(group.beginWork()::close);
         }
-        CallGate entered = gate;
-        entered.enter();
-        Registration forNextLeader = source instanceof GroupLeadership group ? group.beginWork() : () -> {};
-        AtomicBoolean isOpen = new AtomicBoolean(true);
-        return () -> {
-            if (isOpen.getAndSet(false)) {
-                aftermath.get().thenRun(() -> {
-                    forNextLeader.close();
-                    synchronized (calls) {
-                        calls.remove(call);
-                    }
-                    call.ended.complete(null);
-                });
-                entered.leave();
-            }
-        };
+        return run;
     }
 
-    /** Completes when the present calls have ended, or with false after this time. */
-    public CompletableFuture<Boolean> whenIdle(Duration limit) {
-        return within(
-                limit, awaited(Thread.currentThread()).stream().map(Call::ended).toList());
-    }
-
-    /** Returns whether this thread makes one of the calls. */
-    boolean isCalledByThisThread() {
-        synchronized (calls) {
-            return calls.stream().anyMatch(call -> call.thread == Thread.currentThread());
+    /** Lets other instances wait for a run that outlasts this leadership. */
+    void watch(ElectionRuns.Run run, Leadership.Leading leading) {
+        if (lingering != null) {
+            lingering.watch(run, () -> !leading.equals(leading()));
         }
     }
 
-    /** Interrupts the present calls. Completes when they have ended, or with false after this time. */
-    CompletableFuture<Boolean> interrupt(Duration limit) {
-        List<Call> left = awaited(Thread.currentThread());
-        left.forEach(call -> call.interrupt.run());
-        return within(limit, left.stream().map(Call::ended).toList());
+    /** Returns whether a former leader still executes a run of this job. */
+    boolean lingersElsewhere(Job job) {
+        return lingering != null && lingering.isElsewhere(job.id());
+    }
+
+    /** Returns whether a schedule may begin its next run here. */
+    boolean permitsRun(Job job) {
+        return runs.admits(Calls.TICKS) && !lingersElsewhere(job);
+    }
+
+    /** Completes when the present calls that the move waits for have ended, or with false after this time. */
+    public CompletableFuture<Boolean> whenIdle(Move move, Duration limit) {
+        return whenEnded(runs.awaited(move, Thread.currentThread()), limit);
+    }
+
+    CompletableFuture<Boolean> whenEnded(List<ElectionRuns.Run> calls, Duration limit) {
+        return within(limit, calls.stream().map(ElectionRuns.Run::ended).toList());
     }
 
     /** Returns whether a stop is in progress. */
@@ -363,12 +360,10 @@ public final class JobLeadership {
         Thread stopper = Thread.currentThread();
         isDraining = true;
         phase.updateAndGet(now -> now | 1);
-        return within(notice, awaited(stopper).stream().map(Call::ended).toList())
+        return whenIdle(Move.STOP, notice)
                 .thenCompose(inTime -> {
                     isDraining = false;
-                    List<Call> left = awaited(stopper);
-                    left.forEach(call -> call.interrupt.run());
-                    return within(limit, left.stream().map(Call::ended).toList());
+                    return whenEnded(runs.interrupt(stopper), limit);
                 })
                 .thenCompose(ended -> release().thenApply(stored -> ended));
     }
@@ -376,12 +371,6 @@ public final class JobLeadership {
     /** Lets the schedules store what the next leader must know. Completes with false if that takes too long. */
     CompletableFuture<Boolean> release() {
         return within(ScheduleStore.USUAL_WAIT, jobs.stream().map(Job::release).toList());
-    }
-
-    private List<Call> awaited(Thread stopper) {
-        synchronized (calls) {
-            return calls.stream().filter(call -> !call.awaitsStop(stopper)).toList();
-        }
     }
 
     /** Returns whether a stop lets calls finish, which may make further ones on other threads. */

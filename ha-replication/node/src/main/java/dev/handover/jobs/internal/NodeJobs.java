@@ -153,11 +153,6 @@ public final class NodeJobs implements JobPort.Attachment {
     }
 
     @Override
-    public boolean isRunning(GroupId group, boolean includesFrequent) {
-        return engine.isRunning(group.value(), includesFrequent);
-    }
-
-    @Override
     public <T> CompletableFuture<T> afterRuns(GroupId group, Supplier<CompletableFuture<T>> transfer) {
         return engine.afterRuns(group.value(), Collections.min(List.of(port.drainTimeout(), LONGEST_NOTICE)), transfer);
     }

@@ -5,6 +5,8 @@ import dev.handover.internal.Environment;
 import dev.handover.leadership.Leadership;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupLeadership;
+import dev.handover.replication.internal.values.ElectionRuns;
+import dev.handover.replication.internal.values.Move;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -15,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -71,7 +72,7 @@ final class Resignation {
         }
     }
 
-    private final CallGate gate = new CallGate();
+    private final ElectionRuns calls;
 
     private final @Nullable JobFleet fleet;
     private final @Nullable FreeThreads threads;
@@ -103,11 +104,12 @@ final class Resignation {
         this.threads = threads;
         this.catalog = catalog;
         environment = leadership.environment();
-        gate.onIdle(this::resignIfIdle);
+        calls = leadership.runs();
+        calls.attachJobs(this::resignIfIdle);
     }
 
     void add(JobLeadership name) {
-        name.share(gate);
+        name.share(calls);
         names.add(name);
         leadership = name;
     }
@@ -154,11 +156,11 @@ final class Resignation {
             pendingReason = reason;
             resignIfIdle();
             return pendingReason == null ? null : STILL_RUNS;
-        } else if (!gate.isIdle()) {
+        } else if (!calls.isIdle()) {
             return STILL_RUNS;
         }
         List<String> free = threads.among(successors, reason.job);
-        if (free != null && !free.isEmpty() && gate.tryClose()) {
+        if (free != null && !free.isEmpty() && calls.tryTransfer()) {
             threads.moved();
             environment.timers().execute(() -> resign(reason, free::contains));
         }
@@ -253,7 +255,7 @@ final class Resignation {
 
     private void resignIfIdle() {
         Reason reason = pendingReason;
-        if (reason != null && gate.tryClose()) {
+        if (reason != null && calls.tryTransfer()) {
             pendingReason = null;
             environment.timers().execute(() -> resign(reason, any -> true));
         }
@@ -268,8 +270,8 @@ final class Resignation {
         }
         transfers = recentTransfers() + 1;
         transferredNanos = environment.nanoTime();
-        CompletableFuture<?> transfer = forAllNames(JobLeadership::release)
-                .thenComposeAsync(all -> transfer(reason, canBegin, all), environment.timers());
+        CompletableFuture<?> transfer =
+                releaseAll().thenComposeAsync(all -> transfer(reason, canBegin, all), environment.timers());
         environment
                 .timers()
                 .orTimeout(transfer, LONGEST_TRANSFER.toNanos(), TimeUnit.NANOSECONDS)
@@ -313,27 +315,30 @@ final class Resignation {
      * @param notice how long runs may go on, and how long they are awaited after their interrupt
      */
     <T> CompletableFuture<T> afterRuns(Duration notice, Supplier<CompletableFuture<T>> transfer) {
-        if (leadership.isSuspended() || names.stream().anyMatch(JobLeadership::isCalledByThisThread)) {
+        if (leadership.isSuspended() || calls.isCalledByThisThread()) {
             return transfer.get(); // a stop has waited already, and a run cannot wait for itself
         }
-        return forAllNames(name -> name.whenIdle(notice))
-                .thenRun(gate::close)
-                .thenComposeAsync(closed -> forAllNames(name -> name.interrupt(notice)), environment.timers())
-                .thenComposeAsync(ended -> forAllNames(JobLeadership::release), environment.timers())
+        return leadership
+                .whenIdle(Move.TRANSFER, notice)
+                .thenRun(() -> calls.setTransferring(true))
+                .thenComposeAsync(
+                        closed -> leadership.whenEnded(calls.interrupt(Thread.currentThread()), notice),
+                        environment.timers())
+                .thenComposeAsync(ended -> releaseAll(), environment.timers())
                 .thenCompose(stored -> transfer.get())
                 .whenComplete((result, failure) -> reopen());
     }
 
-    private CompletableFuture<Boolean> forAllNames(Function<JobLeadership, CompletableFuture<Boolean>> step) {
+    private CompletableFuture<Boolean> releaseAll() {
         CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
         for (JobLeadership name : names) {
-            all = all.thenCombine(step.apply(name), Boolean::logicalAnd);
+            all = all.thenCombine(name.release(), Boolean::logicalAnd);
         }
         return all;
     }
 
     private void reopen() {
-        gate.open();
+        calls.setTransferring(false);
         names.forEach(JobLeadership::changed);
     }
 }

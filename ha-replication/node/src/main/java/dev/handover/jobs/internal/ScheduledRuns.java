@@ -1,10 +1,11 @@
 package dev.handover.jobs.internal;
 
-import dev.handover.Registration;
 import dev.handover.coordination.RecordStore;
 import dev.handover.internal.Environment;
 import dev.handover.leadership.Leadership;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.values.ElectionRuns;
+import dev.handover.replication.internal.values.Move.Calls;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -137,8 +138,7 @@ final class ScheduledRuns implements DueRuns {
         return running > 0 && !overlaps();
     }
 
-    /** Takes no lock, because the event loop asks. */
-    boolean isAtWork() {
+    private boolean isAtWork() {
         Tick last = detachedRun;
         return running > 0 || (last != null && last.isAtWork());
     }
@@ -152,7 +152,7 @@ final class ScheduledRuns implements DueRuns {
                 || (state instanceof Waiting waiting
                         && !isOccupied()
                         && waiting.term.isDue()
-                        && leadership.succession().permitsRun(job)
+                        && leadership.permitsRun(job)
                         && (plan.catchUp() == null || !job.isBusy()));
     }
 
@@ -284,10 +284,7 @@ final class ScheduledRuns implements DueRuns {
         if (epoch != state.epoch() || (store != null && store.isOvertaken())) {
             boolean isStored = release().isDone() || !plan.needsRecord();
             // The record of a run that lingers belongs to its instance until that has stored the result.
-            if (!isStored
-                    || isOccupied()
-                    || !isFree.getAsBoolean()
-                    || leadership.succession().lingersElsewhere(job)) {
+            if (!isStored || isOccupied() || !isFree.getAsBoolean() || leadership.lingersElsewhere(job)) {
                 return;
             }
             state = new Reading(epoch, environment.nanoTime());
@@ -302,8 +299,7 @@ final class ScheduledRuns implements DueRuns {
             controls.lead();
         }
         if (state instanceof Claiming claiming
-                && ((controls.isPaused() && !claiming.claim.isRequested())
-                        || !leadership.succession().permitsRun(job))) {
+                && ((controls.isPaused() && !claiming.claim.isRequested()) || !leadership.permitsRun(job))) {
             giveBack();
         } else if (state instanceof Claiming claiming && claiming.term.hasExpired(claiming.claim)) {
             claiming.term.giveUp(claiming.claim.tick().due(), "the configuration store has not recorded it in time");
@@ -336,12 +332,11 @@ final class ScheduledRuns implements DueRuns {
                 return;
             }
         }
-        Registration awaited = leadership.succession().begin(job, false);
-        if (awaited == null) {
+        ElectionRuns.Run counted =
+                leadership.begin(plan.isFrequent() ? Calls.TICKS : Calls.RARE_TICKS, job, false, () -> {});
+        if (counted == null) {
             return;
         }
-        Registration counted =
-                leadership.begin(Thread.currentThread(), () -> {}, () -> stored().thenRun(awaited::close));
         try {
             // A former leader must not claim a run. Without a claim, the job's own confirmation is enough.
             Claiming made = plan.isFrequent() || leading.isValid() ? claim() : null;
@@ -349,7 +344,7 @@ final class ScheduledRuns implements DueRuns {
                 carryOut(made, leading);
             }
         } finally {
-            counted.close();
+            counted.closeAfter(stored());
         }
     }
 

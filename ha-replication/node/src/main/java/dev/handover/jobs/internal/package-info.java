@@ -27,8 +27,8 @@
  * <li>The {@code RunPolicy} decides what follows: {@code AtMostOnce} or {@code AtLeastOnce}.
  * <li>{@code Resignation} transfers the election if this leader cannot do its jobs. {@code FreeThreads} finds an
  *     instance for a job that waits for a thread. At a stop, {@code JobLeadership.suspend} lets the calls end first.
- * <li>{@code Succession} lets a run finish before a release moves its election, and keeps the next leader from a job
- *     whose interrupted run has not returned.
+ * <li>{@code ElectionRuns} knows the calls in progress, and decides by the table in {@code Move} when the election may
+ *     move. {@code LingeringRuns} keeps the next leader from a job whose interrupted run has not returned.
  * </ol>
  *
  * <p>For plain Java, {@code NodeJobs} has the threads, and {@code TaskCall} calls the task. In the Spring Boot starter,
@@ -54,7 +54,7 @@
  * <li>In {@code replication.internal.replica}, {@code ReplicaDriver} publishes that time in the {@code JobLease}. From
  *     there, {@code GroupLeadership} answers {@code isValid()} without a message.
  * <li>When the lease ends, {@code LeadershipNotifier} reports it, and the job is interrupted.
- * <li>{@code LeaderWork} counts the tasks and calls that still run. After a transfer, the former leader releases the
+ * <li>{@code LeaderWork} knows whether tasks or calls still run. After a transfer, the former leader releases the
  *     pledges when they have ended, and the next leader begins.
  * </ol>
  */

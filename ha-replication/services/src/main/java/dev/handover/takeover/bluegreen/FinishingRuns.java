@@ -1,7 +1,7 @@
 package dev.handover.takeover.bluegreen;
 
 import dev.handover.GroupId;
-import dev.handover.replication.internal.values.ColourRuns;
+import dev.handover.replication.internal.values.ColourClaims;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,7 +26,7 @@ record FinishingRuns(List<String> groups, List<String> jobs, List<String> delaye
         /** The last time without such a run. */
         private long idleNanos;
 
-        FinishingRuns update(List<ColourRuns.Run> runs, Predicate<Object> isKept, long nowNanos) {
+        FinishingRuns update(List<ColourClaims.Finishing> runs, Predicate<Object> isKept, long nowNanos) {
             if (runs.isEmpty()) {
                 idleNanos = nowNanos;
             }
@@ -37,10 +37,10 @@ record FinishingRuns(List<String> groups, List<String> jobs, List<String> delaye
             delayedUntilNanos.values().removeIf(untilNanos -> untilNanos - nowNanos < 0);
             return new FinishingRuns(
                     names(runs.stream()
-                            .map(ColourRuns.Run::election)
+                            .map(ColourClaims.Finishing::election)
                             .filter(GroupId.class::isInstance)
                             .filter(isKept)),
-                    names(runs.stream().map(ColourRuns.Run::job)),
+                    names(runs.stream().map(ColourClaims.Finishing::job)),
                     names(delayedUntilNanos.keySet().stream()));
         }
 

@@ -7,7 +7,7 @@ import dev.handover.GroupId;
 import dev.handover.TestEnvironment;
 import dev.handover.jobs.Jobs;
 import dev.handover.replication.Simulated;
-import dev.handover.replication.internal.values.ColourRuns;
+import dev.handover.replication.internal.values.ColourClaims;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -112,7 +112,7 @@ class FinishingRunsTest {
     @Test
     void shouldExcuseADelayedJobForAsLongAgainAsItHasWaited() {
         FinishingRuns.Tracker tracker = new FinishingRuns.Tracker();
-        var run = new ColourRuns.Run(GroupId.of("mail"), "mail/Mail.send", List.of("Mail.send", "in,box"));
+        var run = new ColourClaims.Finishing(GroupId.of("mail"), "mail/Mail.send", List.of("Mail.send", "in,box"));
         tracker.update(List.of(), any -> true, 100);
 
         FinishingRuns waiting = tracker.update(List.of(run), any -> true, 150);

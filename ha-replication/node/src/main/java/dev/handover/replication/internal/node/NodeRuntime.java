@@ -79,7 +79,7 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
     private final SlownessMonitor slowness;
     private final CommitAnswers commitAnswers;
     private final PreferredMoves preferredMoves = new PreferredMoves();
-    private final ColourClaims colours = new ColourClaims();
+    private final ColourClaims colours;
     private final @Nullable SitePeers sitePeers;
     private final @Nullable SiteStart siteStart;
     private final ClusterSecret secret;
@@ -98,6 +98,7 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
             LogStores logStores,
             Journals journals) {
         environment = Environment.of(directory);
+        colours = new ColourClaims(environment);
         SharedResources.of(environment).take(transport, configurationStore);
         this.self = self;
         this.options = options;
@@ -412,10 +413,6 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
     }
 
     @Override
-    public boolean runsJob(GroupId group) {
-        return shutdown().jobs().isRunning(group, false) || colours.isFinishing(group);
-    }
-
     public ColourClaims colours() {
         return colours;
     }

@@ -62,6 +62,7 @@ public final class NodeShutdown {
                         environment,
                         node.self(),
                         node.options().timeouts().jobPatience(),
+                        node.colours().allRuns(),
                         list -> node.connected()
                                 .forEach(peer -> node.transport().send(peer, list)),
                         peer -> node.peers().hasEnded(peer)));

@@ -8,13 +8,13 @@ import dev.handover.leadership.LeaderTaskRunner;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.values.ElectionRuns;
+import dev.handover.replication.internal.values.Move.Calls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ public final class LeaderWork {
     private final Environment environment;
     private final Set<Tracked> tasks = new CopyOnWriteArraySet<>();
     private final Set<Runnable> listenerEnds = new CopyOnWriteArraySet<>();
-    private final Set<Object> calls = ConcurrentHashMap.newKeySet();
+    private final ElectionRuns runs;
     private final JobLease lease;
     private volatile Supplier<@Nullable String> heldBack = () -> null;
     private volatile LongSupplier contactAge = () -> Long.MAX_VALUE;
@@ -40,7 +40,8 @@ public final class LeaderWork {
     private volatile boolean listenersEnded;
 
     /** @param patience zero unless the group only elects a job's leader */
-    public LeaderWork(Environment environment, Duration patience) {
+    public LeaderWork(Environment environment, Duration patience, ElectionRuns runs) {
+        this.runs = runs;
         this.environment = environment;
         lease = new JobLease(environment, patience);
     }
@@ -68,22 +69,13 @@ public final class LeaderWork {
         return lease;
     }
 
-    /** Counts work of the application until the registration is closed. The caller checks its leadership afterwards. */
-    public Registration begin() {
-        Object call = new Object();
-        calls.add(call);
-        return () -> calls.remove(call);
-    }
-
-    /** Returns a check whether any of the present calls still runs. Later calls and tasks do not count. */
-    public BooleanSupplier presentCalls() {
-        List<Object> present = List.copyOf(calls);
-        return () -> present.stream().anyMatch(calls::contains);
+    public ElectionRuns runs() {
+        return runs;
     }
 
     /** Returns whether the next leader should wait for a task or a call. */
     boolean isAtWork() {
-        return !calls.isEmpty() || tasks.stream().anyMatch(Tracked::isAtWork);
+        return runs.has(Calls.ALL) || tasks.stream().anyMatch(Tracked::isAtWork);
     }
 
     /**
@@ -221,13 +213,13 @@ public final class LeaderWork {
 
         /** A task that runs is interrupted, and closes its runner when it returns. */
         void end() {
-            boolean runs;
+            boolean isRunning;
             synchronized (this) {
                 ended = true;
-                runs = working != null;
+                isRunning = working != null;
             }
             LeaderTaskRunner present = runner;
-            if (runs && present != null) {
+            if (isRunning && present != null) {
                 present.stopAndAwait(Duration.ZERO);
             } else {
                 close();

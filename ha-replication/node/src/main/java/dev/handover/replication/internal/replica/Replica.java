@@ -28,6 +28,7 @@ import dev.handover.replication.internal.status.StatusListeners;
 import dev.handover.replication.internal.store.ConfigurationStoreClient;
 import dev.handover.replication.internal.threads.Task;
 import dev.handover.replication.internal.transfer.SnapshotExchange;
+import dev.handover.replication.internal.values.Move;
 import dev.handover.replication.internal.values.Standing;
 import dev.handover.replication.internal.values.StoreProblem;
 import dev.handover.replication.protocol.Event;
@@ -139,7 +140,12 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
                 ? Duration.ZERO
                 : node.options().timeouts().jobPatience();
         steps.step(new Event.JobPatience(patience.toNanos()));
-        shutdown = new ReplicaShutdown(this, news, stopping, new LeaderWork(node.environment(), patience));
+        shutdown = new ReplicaShutdown(
+                this,
+                news,
+                stopping,
+                new LeaderWork(node.environment(), patience, node.colours().runsOf(group)));
+        shutdown.leaderWork().runs().setHasState(guarantees.hasState());
         levelRequests = new LevelRequests(this, new LevelOwner());
         driver = new ReplicaDriver(node, this, core, steps, stopping);
         driver.reportOlderNodes();
@@ -181,7 +187,7 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
                         ? SpareSetting.Wish.NEVER
                         : topology.copies().spare(),
                 topology.copies().limit(),
-                node.preferredMoves().unless(() -> !guarantees.hasState() && node.runsJob(group)),
+                node.preferredMoves().unless(() -> node.colours().runsOf(group).delays(Move.PREFERENCE)),
                 guarantees.isElection(),
                 node.loop().detector());
         return new ReplicaProtocol(own, setup, self, store.recovered(), node.environment()::randomUuid);

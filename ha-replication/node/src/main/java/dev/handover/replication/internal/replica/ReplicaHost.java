@@ -5,6 +5,7 @@ import dev.handover.NodeId;
 import dev.handover.replication.internal.context.NodeContext;
 import dev.handover.replication.internal.history.SitePeers;
 import dev.handover.replication.internal.releases.CheckHost;
+import dev.handover.replication.internal.values.ColourClaims;
 import dev.handover.replication.protocol.PreferredMoves;
 import dev.handover.replication.transport.Transport;
 import java.util.Set;
@@ -27,8 +28,8 @@ public interface ReplicaHost extends NodeContext, CheckHost {
     /** Returns the planned transfers to preferred nodes. Belongs to the event loop. */
     PreferredMoves preferredMoves();
 
-    /** Returns whether the group has a run at work for which automatic transfers wait. */
-    boolean runsJob(GroupId group);
+    /** Returns the blue-green services, and the runs of each election. */
+    ColourClaims colours();
 
     /** Returns whether the leadership may be transferred to a preferred node now. */
     boolean transfersToPreferred();

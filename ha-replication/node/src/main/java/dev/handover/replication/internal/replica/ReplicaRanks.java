@@ -8,6 +8,7 @@ import dev.handover.replication.internal.requests.Transfers;
 import dev.handover.replication.internal.settings.LeaderRanks;
 import dev.handover.replication.internal.settings.ReplicaLimits;
 import dev.handover.replication.internal.slowness.SlownessMonitor;
+import dev.handover.replication.internal.values.Move;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.ReplicaStatus;
 import java.util.Map;
@@ -97,7 +98,7 @@ public final class ReplicaRanks implements SlownessMonitor.Group {
     @Override
     public boolean isPatient() {
         return !replica.shutdown().leaderWork().lease().patience().isZero()
-                || (!replica.guarantees().hasState() && node.runsJob(group()));
+                || replica.shutdown().leaderWork().runs().delays(Move.PREFERENCE);
     }
 
     @Override

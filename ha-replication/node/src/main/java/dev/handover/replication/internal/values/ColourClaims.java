@@ -2,11 +2,14 @@ package dev.handover.replication.internal.values;
 
 import dev.handover.GroupId;
 import dev.handover.Registration;
+import dev.handover.internal.Environment;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
@@ -25,7 +28,19 @@ public final class ColourClaims {
     private final List<Claim> claims = new CopyOnWriteArrayList<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Set<GroupId> jobs = new ConcurrentSkipListSet<>();
-    private final ColourRuns runs = new ColourRuns(this::isYielding, this::changed);
+    private final Map<Object, ElectionRuns> elections = new ConcurrentHashMap<>();
+    private final Environment environment;
+
+    /**
+     * A run on a colour that is no longer live.
+     *
+     * @param dependents the names of all jobs and listeners that need its election
+     */
+    public record Finishing(Object election, String job, Collection<String> dependents) {}
+
+    public ColourClaims(Environment environment) {
+        this.environment = environment;
+    }
 
     /** Takes the runs of jobs in plain Java, for the comparison of two versions. */
     public interface RunReports {
@@ -83,12 +98,13 @@ public final class ColourClaims {
         }
 
         /** Returns the runs that go on although this colour is no longer live, including interrupted ones. */
-        public List<ColourRuns.Run> finishing() {
-            return jobsWait == null
-                    ? List.of()
-                    : runs.all().stream()
-                            .filter(run -> ownerOf(run.election()) == this)
-                            .toList();
+        public List<Finishing> finishing() {
+            return elections.entrySet().stream()
+                    .filter(one -> jobsWait != null && ownerOf(one.getKey()) == this)
+                    .flatMap(one -> one.getValue().awaitedByOthers().stream()
+                            .map(run -> new Finishing(
+                                    one.getKey(), run.job(), one.getValue().dependents())))
+                    .toList();
         }
 
         /** Publishes the source of the operators' view, which returns null until the live colour is known. */
@@ -168,19 +184,32 @@ public final class ColourClaims {
         return reason == null || isFinishing(election) ? null : reason;
     }
 
-    public ColourRuns runs() {
-        return runs;
+    /** Returns the runs of a group, or of a source of leadership that is no group. */
+    public ElectionRuns runsOf(Object election) {
+        return elections.computeIfAbsent(
+                election, key -> new ElectionRuns(environment, () -> moveOf(key), this::changed));
     }
 
-    private boolean isYielding(Object election) {
+    public Collection<ElectionRuns> allRuns() {
+        return elections.values();
+    }
+
+    /** Forgets a group that the node has left, unless jobs still refer to it. */
+    public void left(GroupId group) {
+        elections.computeIfPresent(group, (same, runs) -> runs.hasJobs() ? runs : null);
+    }
+
+    private @Nullable Move moveOf(Object election) {
         Claim owner = ownerOf(election);
-        return owner != null && owner.jobsWait != null;
+        if (owner == null || owner.jobsWait == null) {
+            return null;
+        }
+        return owner.letsRunsFinish ? Move.RELEASE : Move.REJECTION;
     }
 
-    /** Returns whether the election stays on this node only until its present runs have ended. */
+    /** Returns whether the election stays on this node only until its runs have ended. */
     public boolean isFinishing(Object election) {
-        Claim owner = ownerOf(election);
-        return owner != null && owner.jobsWait != null && owner.letsRunsFinish && runs.has(election);
+        return runsOf(election).isFinishing();
     }
 
     private void changed() {

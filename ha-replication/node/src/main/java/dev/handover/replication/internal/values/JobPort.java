@@ -16,9 +16,6 @@ public final class JobPort {
         /** Ends the runs of a group for good. A run that calls this first is not awaited. */
         CompletableFuture<?> stop(GroupId group);
 
-        /** Returns whether a scheduled run of the group is at work. Takes no lock. */
-        boolean isRunning(GroupId group, boolean includesFrequent);
-
         /** Ends the present runs of an election, and begins no other one until the transfer has ended. */
         <T> CompletableFuture<T> afterRuns(GroupId group, Supplier<CompletableFuture<T>> transfer);
 
@@ -82,11 +79,6 @@ public final class JobPort {
 
     public boolean isClosed() {
         return closed;
-    }
-
-    public boolean isRunning(GroupId group, boolean includesFrequent) {
-        Attachment jobs = attached;
-        return jobs != null && jobs.isRunning(group, includesFrequent);
     }
 
     public <T> CompletableFuture<T> afterRuns(GroupId group, Supplier<CompletableFuture<T>> transfer) {

@@ -1,7 +1,6 @@
 package dev.handover.replication.internal.values;
 
 import dev.handover.NodeId;
-import dev.handover.Registration;
 import dev.handover.ReplicaId;
 import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.Message;
@@ -11,10 +10,8 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -37,16 +34,6 @@ public final class LingeringRuns {
     /** Most runs return soon after their interrupt, which is nothing for an operator. */
     private static final long HANGS_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    private static final class Watched {
-        final String job;
-        final BooleanSupplier isOutdated;
-
-        Watched(String job, BooleanSupplier isOutdated) {
-            this.job = job;
-            this.isOutdated = isOutdated;
-        }
-    }
-
     /** @param sinceNanos when each job was first on the list */
     private record Announced(Map<String, Long> sinceNanos, long receivedNanos) {}
 
@@ -55,7 +42,7 @@ public final class LingeringRuns {
     private final long silenceNanos;
     private final Consumer<Envelope> toAllPeers;
     private final Predicate<NodeId> hasEnded;
-    private final Set<Watched> watched = ConcurrentHashMap.newKeySet();
+    private final Collection<ElectionRuns> elections;
     // Guarded by this:
     private final Map<NodeId, Announced> announced = new TreeMap<>();
     private boolean isWatching;
@@ -64,30 +51,36 @@ public final class LingeringRuns {
             Environment environment,
             NodeId self,
             Duration patience,
+            Collection<ElectionRuns> elections,
             Consumer<Envelope> toAllPeers,
             Predicate<NodeId> hasEnded) {
         this.environment = environment;
         this.self = self;
+        this.elections = elections;
         this.toAllPeers = toAllPeers;
         this.hasEnded = hasEnded;
         silenceNanos = Math.max(SHORTEST_SILENCE_NANOS, patience.toNanos());
     }
 
-    /** Watches a run of this node until the registration is closed, and announces it while it is outdated. */
-    public synchronized Registration watch(String job, BooleanSupplier isOutdated) {
-        Watched run = new Watched(job, isOutdated);
-        watched.add(run);
+    /** Watches a run of this node until it ends, and announces it while it is outdated. */
+    public synchronized void watch(ElectionRuns.Run run, BooleanSupplier isOutdated) {
+        run.isOutdated = isOutdated;
         if (!isWatching) {
             continueWatching();
         }
-        return () -> watched.remove(run);
+    }
+
+    private List<ElectionRuns.Run> watched() {
+        return elections.stream()
+                .flatMap(runs -> runs.awaitedByOthers().stream())
+                .toList();
     }
 
     private void announce() {
         try {
-            List<String> jobs = watched.stream()
+            List<String> jobs = watched().stream()
                     .filter(run -> run.isOutdated.getAsBoolean())
-                    .map(run -> run.job)
+                    .map(ElectionRuns.Run::job)
                     .sorted()
                     .toList();
             if (note(self, jobs)) {
@@ -100,7 +93,7 @@ public final class LingeringRuns {
     }
 
     private synchronized void continueWatching() {
-        isWatching = !watched.isEmpty() || announced.containsKey(self);
+        isWatching = !watched().isEmpty() || announced.containsKey(self);
         if (isWatching) {
             environment.timers().after(PERIOD_MILLIS, TimeUnit.MILLISECONDS, this::announce);
         }

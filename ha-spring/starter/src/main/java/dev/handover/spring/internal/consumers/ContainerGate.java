@@ -242,7 +242,7 @@ final class ContainerGate {
     private void release() {
         LeadershipSources.Named leader = leadership;
         if (leader != null && term.isEmpty()) {
-            term.add(leader.jobs().begin(null, this::wake)); // a stop and the next leader wait for the last message
+            term.add(leader.jobs().begin(this::wake)); // a stop and the next leader wait for the last message
             if (!(leader.source().current() instanceof Leadership.Leading leading)) {
                 endTerm();
                 return;

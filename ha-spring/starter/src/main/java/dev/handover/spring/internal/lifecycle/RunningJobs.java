@@ -5,6 +5,7 @@ import dev.handover.jobs.internal.JobLeadership;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupLeadership;
+import dev.handover.replication.internal.values.Move;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +79,7 @@ public final class RunningJobs {
     public synchronized CompletableFuture<Void> whenIdle(LeadershipSource source, Duration limit) {
         return CompletableFuture.allOf(all.stream()
                 .filter(leadership -> !suspended && leadership.source().equals(source))
-                .map(leadership -> leadership.whenIdle(limit))
+                .map(leadership -> leadership.whenIdle(Move.TRANSFER, limit))
                 .toArray(CompletableFuture[]::new));
     }
 

@@ -345,7 +345,7 @@ final class LeaderCall {
         Registration watched = leadership.jobs().patience().isZero()
                 ? leadership.terms().watch(leadership.source(), leading, tell)
                 : leadership.terms().watchIfLong(leadership.source(), leading, tell);
-        Registration running = leadership.jobs().begin(null, tell);
+        Registration running = leadership.jobs().begin(tell);
         if (leadership.jobs().isSuspended()) { // the stop does not know of this work
             tell.run();
         }
