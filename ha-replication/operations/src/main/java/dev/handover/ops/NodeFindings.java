@@ -11,6 +11,8 @@ import dev.handover.ops.internal.verdict.ReplicaReport;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.SiteStatus;
+import dev.handover.replication.internal.NodeColours;
+import dev.handover.replication.internal.values.ReleaseView;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -42,7 +44,19 @@ final class NodeFindings {
         node.continuity().dependencies().list().forEach(all::dependency);
         items.stream().filter(item -> item.level() != OpsLevel.OK).forEach(all::item);
         elections.forEach(all::election);
+        NodeColours.of(node).views().forEach(view -> view.instances().forEach(all::finishing));
         return all.found;
+    }
+
+    private void finishing(ReleaseView.Running instance) {
+        if (!instance.finishing().isEmpty()) {
+            add(
+                    OpsLevel.WARN,
+                    "Jobs wait for a run on node " + instance.node(),
+                    "Colour " + instance.colour() + " is not live, and still runs "
+                            + String.join(", ", instance.finishing()),
+                    "Keep that instance until the run has ended. If it hangs, take a thread dump, and kill the instance.");
+        }
     }
 
     private void replica(GroupId group, GroupStatus status) {

@@ -30,7 +30,7 @@ final class JobMutations {
                     "release-moves-a-running-partition",
                     HarmlessEvents.class,
                     "Balancer",
-                    "NodeColours.of(node).isFinishing(logs.get(partition.id()).group())",
+                    "runs.delays(Move.PREFERENCE, settings.intervalNanos())",
                     "false"),
             ofRuns("call-does-not-wait", "JobLeadership", "&& mayWait()", "&& false"),
             ofRuns("tick-does-not-wait", "ScheduleTerm", "due.minusNanos(1), OVERTAKEN", "due, OVERTAKEN"),

@@ -166,7 +166,7 @@ public final class Job {
             return isTick ? Refusal.BUSY : Refusal.NOT_LEADER;
         }
         Calls ofApplication = isExclusive ? Calls.SCHEDULED : Calls.ALL;
-        Calls kind = tick != null ? tick.kind() : ofApplication;
+        Calls kind = isTick ? Calls.TICKS : ofApplication;
         ElectionRuns.Run counted = leadership.begin(kind, this, isTick || isNested, interrupt);
         Run run = null;
         try {

@@ -360,7 +360,7 @@ public final class JobLeadership {
         Thread stopper = Thread.currentThread();
         isDraining = true;
         phase.updateAndGet(now -> now | 1);
-        return whenIdle(Move.STOP, notice)
+        return whenIdle(Move.TRANSFER, notice)
                 .thenCompose(inTime -> {
                     isDraining = false;
                     return whenEnded(runs.interrupt(stopper), limit);

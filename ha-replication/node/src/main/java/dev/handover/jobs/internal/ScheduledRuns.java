@@ -332,8 +332,7 @@ final class ScheduledRuns implements DueRuns {
                 return;
             }
         }
-        ElectionRuns.Run counted =
-                leadership.begin(plan.isFrequent() ? Calls.TICKS : Calls.RARE_TICKS, job, false, () -> {});
+        ElectionRuns.Run counted = leadership.begin(Calls.TICKS, job, false, () -> {});
         if (counted == null) {
             return;
         }

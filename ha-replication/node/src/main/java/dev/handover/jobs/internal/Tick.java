@@ -1,6 +1,5 @@
 package dev.handover.jobs.internal;
 
-import dev.handover.replication.internal.values.Move.Calls;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -39,10 +38,6 @@ public final class Tick {
     /** Returns whether its work stays undone for long if it does not run to its end. */
     public boolean canBeLost() {
         return plan.catchUp() == null && !plan.isFrequent();
-    }
-
-    Calls kind() {
-        return plan.isFrequent() ? Calls.TICKS : Calls.RARE_TICKS;
     }
 
     void whenAdmitted(Runnable action) {

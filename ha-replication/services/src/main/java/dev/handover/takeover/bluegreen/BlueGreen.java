@@ -191,7 +191,7 @@ public final class BlueGreen implements AutoCloseable {
                 if (record != null) {
                     liveWatch.tick(record, evidence);
                 }
-                // From here on, the old colour begins no run. So an election without one can be reported and moved.
+                // From here on, an election of the old colour that has no run begins none, and can be moved.
                 instance.claim().publish(whyJobsWait(record), !isRejected(record), liveWatch.outage());
                 participant.tick(record, evidence);
                 if (record != null) {

@@ -82,7 +82,8 @@ final class ReleaseViews {
                 standing,
                 report.unfit().isEmpty()
                         ? report.standby().notReady().replace(InstanceReport.Standby.NOT_ASKED, "")
-                        : report.unfit());
+                        : report.unfit(),
+                report.finishing().jobs());
     }
 
     private static ReleaseView.Switch progress(Switching last, Latest now) {

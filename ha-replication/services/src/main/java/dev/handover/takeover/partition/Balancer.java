@@ -14,6 +14,8 @@ import dev.handover.replication.TransferResult;
 import dev.handover.replication.internal.NodeColours;
 import dev.handover.replication.internal.settings.LeaderRanks;
 import dev.handover.replication.internal.settings.ReplicaLimits;
+import dev.handover.replication.internal.values.ElectionRuns;
+import dev.handover.replication.internal.values.Move;
 import dev.handover.takeover.partition.PartitionHost.Presence;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,7 +30,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongSupplier;
@@ -42,8 +43,6 @@ import org.jspecify.annotations.Nullable;
 final class Balancer {
     /** How long a partition stays after a refused move. */
     private static final long REFUSED_NANOS = 1_000_000_000L;
-    /** How long a move waits for the run of a job. */
-    private static final long LONGEST_RUN_NANOS = TimeUnit.HOURS.toNanos(1);
     /** How long a move waits for an instance that has joined slowly. */
     private static final long LONGEST_WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(15);
 
@@ -57,7 +56,6 @@ final class Balancer {
     private final MoveBackoff backoff = new MoveBackoff();
     private final TreeMap<Integer, PartitionPlan.Move> underWay = new TreeMap<>();
     private final Map<Integer, Long> refusedNanos = new HashMap<>();
-    private final Map<Integer, AwaitedRuns> awaitedRuns = new HashMap<>();
     private final Set<GroupId> stopped = new HashSet<>();
     private Set<PartitionPlan.Move> drawn = Set.of();
     private boolean hasSeenSlowNode;
@@ -68,11 +66,10 @@ final class Balancer {
     record Settings(
             int atMost,
             long delayNanos,
+            long intervalNanos,
             IntUnaryOperator weights,
             IntFunction<Optional<String>> zones,
             LongSupplier nanoTime) {}
-
-    private record AwaitedRuns(BooleanSupplier running, long sinceNanos) {}
 
     Balancer(HaNode node, List<ReplicatedLog> logs, Settings settings, BalanceEvents events, Executor thread) {
         this.node = node;
@@ -120,9 +117,6 @@ final class Balancer {
             }
         }
         drawn = own;
-        awaitedRuns
-                .keySet()
-                .retainAll(own.stream().map(PartitionPlan.Move::partition).toList());
         TreeSet<NodeId> awaited = plan.moves().isEmpty() ? slowBelowTheirShare(seen, serving, hosts) : new TreeSet<>();
         for (PartitionHost host : hosts) {
             if (host.presence() == Presence.AWAY) {
@@ -273,26 +267,16 @@ final class Balancer {
                 && ReplicaLimits.heirs(status).contains(move.to()); // a standby may still be catching up
     }
 
-    /**
-     * Returns whether a move waits. One that only balances the load waits until its target has warmed up, and then for
-     * the runs that it finds. Later runs do not count, or a busy partition would never move.
-     */
+    /** Returns whether a move waits for runs. One that only balances the load first lets its target warm up. */
     private boolean waits(Partition partition, NodeId target, long now) {
-        if (NodeColours.of(node).isFinishing(logs.get(partition.id()).group())) {
-            return true;
-        }
-        SortedMap<NodeId, Integer> ranks =
-                node.leaderRanks(logs.get(partition.id()).group());
+        GroupId group = logs.get(partition.id()).group();
+        ElectionRuns runs = NodeColours.of(node).runsOf(group);
+        SortedMap<NodeId, Integer> ranks = node.leaderRanks(group);
         int own = ranks.getOrDefault(node.id(), 0);
         if (node.isDraining() || partition.inSync().stream().anyMatch(other -> ranks.getOrDefault(other, 0) > own)) {
-            return false;
+            return runs.delays(Move.PREFERENCE, settings.intervalNanos());
         }
-        if (warmUps.isWarmingUp(target, now)) {
-            return true;
-        }
-        AwaitedRuns runs = awaitedRuns.computeIfAbsent(
-                partition.id(), id -> new AwaitedRuns(logs.get(id).leadership().presentWork(), now));
-        return runs.running().getAsBoolean() && now - runs.sinceNanos() < LONGEST_RUN_NANOS;
+        return warmUps.isWarmingUp(target, now) || runs.delays(Move.BALANCE, settings.intervalNanos());
     }
 
     /** Returns whether the load may be balanced. A person can stop automatic actions that can wait. */
@@ -302,7 +286,6 @@ final class Balancer {
 
     private void begin(PartitionPlan.Move move) {
         underWay.put(move.partition(), move);
-        awaitedRuns.remove(move.partition());
         logs.get(move.partition())
                 .transferTo(move.to())
                 .whenComplete((result, failure) -> thread.execute(() -> ended(move, result, failure)));

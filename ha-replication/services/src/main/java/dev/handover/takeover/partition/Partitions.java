@@ -487,7 +487,9 @@ public final class Partitions implements AutoCloseable {
                     IntStream.range(0, count).mapToObj(i -> group(name, i)).toList();
             IntFunction<? extends StateMachine> factory = stateMachines;
             Partitions started = new Partitions(
-                    node, name, new Balancer.Settings(atMost, delay.toNanos(), weights, zones, nanoTime));
+                    node,
+                    name,
+                    new Balancer.Settings(atMost, delay.toNanos(), interval.toNanos(), weights, zones, nanoTime));
             try {
                 started.begin(
                         groups,

@@ -187,7 +187,7 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
                         ? SpareSetting.Wish.NEVER
                         : topology.copies().spare(),
                 topology.copies().limit(),
-                node.preferredMoves().unless(() -> node.colours().runsOf(group).delays(Move.PREFERENCE)),
+                node.preferredMoves().unless(() -> node.colours().runsOf(group).delays(Move.PREFERENCE, 0)),
                 guarantees.isElection(),
                 node.loop().detector());
         return new ReplicaProtocol(own, setup, self, store.recovered(), node.environment()::randomUuid);

@@ -8,7 +8,6 @@ import dev.handover.replication.internal.requests.Transfers;
 import dev.handover.replication.internal.settings.LeaderRanks;
 import dev.handover.replication.internal.settings.ReplicaLimits;
 import dev.handover.replication.internal.slowness.SlownessMonitor;
-import dev.handover.replication.internal.values.Move;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.ReplicaStatus;
 import java.util.Map;
@@ -98,7 +97,7 @@ public final class ReplicaRanks implements SlownessMonitor.Group {
     @Override
     public boolean isPatient() {
         return !replica.shutdown().leaderWork().lease().patience().isZero()
-                || replica.shutdown().leaderWork().runs().delays(Move.PREFERENCE);
+                || !node.colours().runsOf(group()).awaitedByOthers().isEmpty();
     }
 
     @Override

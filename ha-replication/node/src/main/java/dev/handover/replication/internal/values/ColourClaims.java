@@ -181,7 +181,8 @@ public final class ColourClaims {
     public @Nullable String whyJobWaits(Object election) {
         Claim owner = ownerOf(election);
         String reason = owner == null ? null : owner.jobsWait;
-        return reason == null || isFinishing(election) ? null : reason;
+        // Unlike isFinishing, this also spares a run if the colour has become live again since the line above.
+        return reason == null || runsOf(election).delays(Move.RELEASE, 0) ? null : reason;
     }
 
     /** Returns the runs of a group, or of a source of leadership that is no group. */

@@ -4,11 +4,15 @@ import dev.handover.Registration;
 import dev.handover.internal.Environment;
 import dev.handover.io.SystemExit;
 import dev.handover.replication.internal.values.Move.Calls;
+import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +23,18 @@ import org.jspecify.annotations.Nullable;
  * election that was found idle stays idle while it moves. Any thread. Does not block.
  */
 public final class ElectionRuns {
+    /** A move that no longer asks has happened or was given up. So no mover can keep runs from beginning for ever. */
+    private static final long LAPSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final long LONGEST_BALANCE_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    /** A move that is wanted, with the calls that it found when it first asked. */
+    private record Wait(Move move, List<Run> found, long sinceNanos, long lapseNanos) {
+        boolean withholds(Calls kind) {
+            return move.later.includes(kind) && found.stream().allMatch(run -> run.hasReturned);
+        }
+    }
+
     private final Environment environment;
     private final Supplier<@Nullable Move> ofColour;
     private final Runnable onFinished;
@@ -26,6 +42,7 @@ public final class ElectionRuns {
 
     // Guarded by this:
     private final Set<Run> runs = new LinkedHashSet<>();
+    private final Map<Move, Wait> waits = new EnumMap<>(Move.class);
 
     private volatile boolean hasState;
     private volatile boolean isTransferring;
@@ -121,7 +138,16 @@ public final class ElectionRuns {
 
     /** Returns whether a new call of this kind may begin, provided that this instance leads. */
     public synchronized boolean admits(Calls kind) {
-        return kind == Calls.ALL || ofColour.get() == null;
+        dropLapsedWaits();
+        return kind == Calls.ALL
+                || ((ofColour.get() == null || isFinishing())
+                        && waits.values().stream().noneMatch(wait -> wait.withholds(kind)));
+    }
+
+    private void dropLapsedWaits() {
+        waits.values()
+                .removeIf(wait -> environment.nanoTime() - wait.lapseNanos > 0
+                        || (wait.move == Move.RELEASE && ofColour.get() == null));
     }
 
     /**
@@ -156,12 +182,12 @@ public final class ElectionRuns {
     }
 
     /** Returns the runs for which other instances wait. */
-    List<Run> awaitedByOthers() {
+    public List<Run> awaitedByOthers() {
         return present(hasState ? Calls.NONE : Calls.SCHEDULED);
     }
 
     public synchronized boolean isIdle() {
-        return runs.stream().allMatch(run -> run.hasReturned);
+        return runs.stream().noneMatch(run -> Move.RESIGNATION.awaited.includes(run.kind) && !run.hasReturned);
     }
 
     public synchronized boolean isCalledByThisThread() {
@@ -170,14 +196,28 @@ public final class ElectionRuns {
 
     // ---- moves that let runs finish
 
-    /** Returns whether that move must wait. */
-    public synchronized boolean delays(Move move) {
-        return !hasState && (has(move.awaited) || (move != Move.RELEASE && isFinishing()));
+    /**
+     * Announces a move, and returns whether it must wait. On a colour that is not live, every move follows the rule of
+     * blue-green. Only balancing can wait in a group with a state machine.
+     *
+     * @param periodNanos after which the caller asks again if it still wants the move; 0 for a second or less
+     */
+    public synchronized boolean delays(Move wanted, long periodNanos) {
+        Move move = Objects.requireNonNullElse(ofColour.get(), wanted);
+        if (hasState && move != Move.BALANCE) {
+            return false;
+        }
+        dropLapsedWaits();
+        long now = environment.nanoTime();
+        Wait wait = waits.computeIfAbsent(move, first -> new Wait(move, present(move.awaited), now, now));
+        waits.put(move, new Wait(move, wait.found, wait.sinceNanos, now + periodNanos + LAPSE_NANOS));
+        return (has(move.later) || wait.found.stream().anyMatch(runs::contains))
+                && (move != Move.BALANCE || now - wait.sinceNanos < LONGEST_BALANCE_NANOS);
     }
 
     /** Returns whether the election stays on a colour that is not live until its runs have ended. */
     public boolean isFinishing() {
-        return ofColour.get() == Move.RELEASE && delays(Move.RELEASE);
+        return ofColour.get() != null && delays(Move.RELEASE, 0);
     }
 
     // ---- moves that interrupt runs

@@ -34,8 +34,10 @@ public record ReleaseView(
      *
      * @param standing {@code live}, {@code rejected}, {@code previous} or {@code idle}
      * @param problem why it cannot serve; empty if it can
+     * @param finishing the jobs that it still runs although its colour is not live
      */
-    public record Running(NodeId node, String colour, String version, String standing, String problem) {}
+    public record Running(
+            NodeId node, String colour, String version, String standing, String problem, List<String> finishing) {}
 
     /**
      * The last switch, open or ended.
