@@ -134,9 +134,7 @@ final class FollowedSchedule {
 
     boolean runsElsewhere() {
         RecordView.Seen seen = ofLeader();
-        return seen != null
-                && seen.record().state() == ScheduleRecord.State.RUNNING
-                && !job.leadership().isVacant();
+        return seen != null && seen.record().showsRun() && !job.leadership().isVacant();
     }
 
     /** A run that has become due since the reading is presumed to have begun, if there is a leader. */

@@ -60,7 +60,7 @@ final class ForeignJob {
             history = history.merge(record.history());
             boolean isLed = !isRemoved && members.contains(record.leader().name());
             leader = isLed ? record.leader().name() : leader;
-            runs |= isLed && record.state() == ScheduleRecord.State.RUNNING;
+            runs |= isLed && record.showsRun();
             hangsOn = fleet == null && isLed && record.leader().lingers() ? leader : hangsOn;
             Instant next = record.next();
             if (isWanted && next != null && (due == null || next.isBefore(due))) {

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 /** The record of a schedule as an instance that does not lead has last read it. Nothing blocks. Any thread. */
 final class RecordView {
     private static final Logger LOG = Loggers.of(RecordView.class);
-    private static final Duration LONGEST_AGE = Duration.ofMinutes(1);
+    static final Duration LONGEST_AGE = Duration.ofMinutes(1);
 
     /** @param time of the reading, by this instance's clock */
     record Seen(RecordName name, String key, ScheduleRecord record, Instant time) {}
@@ -92,7 +92,7 @@ final class RecordView {
     /** Returns whether the schedule gives its leader no cause to write. */
     private boolean isQuiet(ScheduleRecord record) {
         return record.state() == ScheduleRecord.State.UNRECORDED
-                ? record.history().failures() == 0
+                ? record.history().failures() == 0 && !record.showsRun()
                 : record.state() == ScheduleRecord.State.IDLE
                         && record.next() != null
                         && record.next().isAfter(environment.now());

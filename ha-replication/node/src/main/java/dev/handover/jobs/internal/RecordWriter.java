@@ -45,7 +45,9 @@ final class RecordWriter {
         }
         hasStored = hasStored || (last != null && store.written().getNow(false));
         int failures = Math.min(record.history().failures(), MOST_ANNOUNCED);
-        boolean isNews = failures != announcedFailures && hasPassed(announcedNanos, NEWS_PERIOD);
+        boolean becomesLong = record.leader().hasLongRun() && last != null && !last.showsRun();
+        boolean isNews = (failures != announcedFailures && hasPassed(announcedNanos, NEWS_PERIOD))
+                || (becomesLong && hasPassed(announcedNanos, RecordView.LONGEST_AGE));
         boolean isFirstRun = last != null
                 && last.history().runs().isEmpty()
                 && !record.history().runs().isEmpty();
@@ -66,6 +68,7 @@ final class RecordWriter {
     private boolean differs(ScheduleRecord record, ScheduleRecord last) {
         if (record.state() != last.state()
                 || record.leader().lingers() != last.leader().lingers()
+                || record.showsRun() != last.showsRun()
                 || !Objects.equals(record.cancelled(), last.cancelled())
                 || !record.progress().request().equals(last.progress().request())) {
             return true;

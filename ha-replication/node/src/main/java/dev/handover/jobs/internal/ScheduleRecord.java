@@ -34,8 +34,9 @@ record ScheduleRecord(
      * @param name empty if it is unknown
      * @param aheadMillis how far its clock is ahead of the store's
      * @param lingers whether its term has ended during a run that has not returned
+     * @param hasLongRun whether a run of a frequent job has been in progress for seconds
      */
-    record Leader(String name, String version, long aheadMillis, boolean lingers) {}
+    record Leader(String name, String version, long aheadMillis, boolean lingers, boolean hasLongRun) {}
 
     enum State {
         /** No run after the position has begun. */
@@ -66,6 +67,10 @@ record ScheduleRecord(
         return leader.name.isEmpty() || leader.name.equals(instance);
     }
 
+    boolean showsRun() {
+        return state == State.RUNNING || leader.hasLongRun;
+    }
+
     /** Returns the result of the run that its leader has not ended. */
     RunResult lostRun() {
         return new RunResult(
@@ -94,6 +99,7 @@ record ScheduleRecord(
                         + RecordText.line("version", leader.version)
                         + RecordText.line("ahead", leader.aheadMillis)
                         + RecordText.line("lingers", leader.lingers ? true : null)
+                        + RecordText.line("long-run", leader.hasLongRun ? true : null)
                         + history.encode()
                         + RecordText.line("nonce", nonce))
                 .getBytes(UTF_8);
@@ -116,7 +122,8 @@ record ScheduleRecord(
                     values.getOrDefault("leader", ""),
                     values.getOrDefault("version", ""),
                     Long.parseLong(values.getOrDefault("ahead", "0")),
-                    values.containsKey("lingers"));
+                    values.containsKey("lingers"),
+                    values.containsKey("long-run"));
             return new ScheduleRecord(
                     values.getOrDefault("owner", ""),
                     leader,

@@ -54,6 +54,7 @@ final class ScheduleTerm {
     private Progress progress;
     private Instant notBefore = Instant.MIN;
     private @Nullable Instant cancelled;
+    private @Nullable Tick longRun;
 
     /**
      * Continues the schedule.
@@ -402,6 +403,11 @@ final class ScheduleTerm {
         write(plan.isFrequent() ? ScheduleRecord.State.UNRECORDED : state(isRunning), false);
     }
 
+    /** Lets the record of a frequent job show this run until it ends. */
+    void show(Tick run) {
+        longRun = run;
+    }
+
     /** Notes that no run is wanted from now on, unless another instance has the job. */
     void cancel() {
         cancelled = environment.now();
@@ -430,8 +436,8 @@ final class ScheduleTerm {
         Instant next = plan.isFrequent() || rests ? null : nextDue();
         Instant waiting =
                 next != null && schedule instanceof CronSchedule ? schedule.latest(progress.position(), now()) : null;
-        ScheduleRecord.Leader leader =
-                new ScheduleRecord.Leader(job.leadership().self(), job.version(), aheadMillis(), lingers);
+        ScheduleRecord.Leader leader = new ScheduleRecord.Leader(
+                job.leadership().self(), job.version(), aheadMillis(), lingers, longRun != null && longRun.isAtWork());
         writer.offer(new ScheduleRecord(
                 store.name().own(), leader, state, progress, next, waiting, cancelled, job.history()));
     }

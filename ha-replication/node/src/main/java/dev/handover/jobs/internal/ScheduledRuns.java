@@ -36,6 +36,10 @@ final class ScheduledRuns implements DueRuns {
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** From this time on, the run of a frequent job is worth the two writes that the runs of other jobs cost. */
+    private static final long LONG_RUN_SECONDS = 5;
+
     private static final Duration NOTABLE_DELAY = Duration.ofSeconds(10);
 
     private sealed interface State {
@@ -391,6 +395,11 @@ final class ScheduledRuns implements DueRuns {
                 && (tick.attempt() > 1 || made.term.now().isAfter(tick.due().plus(NOTABLE_DELAY)))) {
             LOG.info("{}: makes up for the run of {}, attempt {}", job.name(), tick.due(), tick.attempt());
         }
+        CompletableFuture<Claiming> lasts = new CompletableFuture<>();
+        if (plan.isFrequent()) {
+            lasts.thenAccept(same -> environment.timers().execute(() -> showLongRun(same)));
+            environment.timers().completeOnTimeout(lasts, made, LONG_RUN_SECONDS, TimeUnit.SECONDS);
+        }
         RunPolicy.Ending ending = RunPolicy.Ending.FAILED;
         try {
             runner.work().accept(tick);
@@ -413,7 +422,17 @@ final class ScheduledRuns implements DueRuns {
                         e);
             }
         } finally {
+            if (tick.outcome() != null) { // otherwise it may go on without this thread
+                lasts.cancel(false);
+            }
             end(made, ending);
+        }
+    }
+
+    private synchronized void showLongRun(Claiming made) {
+        if (made.claim.tick().isAtWork() && made.term == state.term()) {
+            made.term.show(made.claim.tick());
+            made.term.save(true);
         }
     }
 
