@@ -522,6 +522,8 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      * in-sync copy of a group, unlike {@link #stop}. All futures complete, and no thread remains, except that of a task
      * which ignores its interrupt. Closing twice has no effect. On one of the node's own threads (in a state machine, a
      * listener, or a stage of a future) it begins the closing and returns.
+     *
+     * <p>Before those times, the run of a scheduled job has its grace period, by default 20 s.
      */
     @Override
     public void close() {

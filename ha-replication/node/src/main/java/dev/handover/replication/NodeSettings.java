@@ -14,6 +14,7 @@ import dev.handover.replication.internal.settings.NodeOptions;
 import dev.handover.replication.internal.settings.Persistence;
 import dev.handover.replication.internal.settings.ReplicaLimits;
 import dev.handover.replication.internal.settings.Topology;
+import dev.handover.replication.internal.values.JobPort;
 import dev.handover.replication.protocol.FeatureLevels;
 import dev.handover.replication.protocol.LeaseOptions;
 import dev.handover.replication.protocol.ProtocolOptions;
@@ -45,6 +46,7 @@ abstract class NodeSettings {
     Duration commandTimeout = Duration.ofSeconds(5);
     Duration sessionTimeout = Duration.ofMinutes(10);
     Duration drainTimeout = Duration.ofSeconds(2);
+    Duration jobGrace = JobPort.DEFAULT_GRACE;
     Duration failureTimeout = Duration.ofMillis(500);
 
     Duration failureCeiling = Duration.ofSeconds(3);
@@ -240,9 +242,12 @@ abstract class NodeSettings {
      * other replicas have everything; default 2 s, from 1 ms to 10 min. Too small: the last commands of this node end
      * with an {@link dev.handover.OutcomeUnknownException}; too big: a stop takes long when another node does not
      * answer.
+     *
+     * <p>It also sets the grace period in which the run of a scheduled job may finish, whose default is 20 s.
      */
     public HaNode.Builder drainTimeout(Duration value) {
         drainTimeout = value;
+        jobGrace = value;
         return self();
     }
 
@@ -667,7 +672,7 @@ abstract class NodeSettings {
         Duration ceiling = Collections.min(
                 List.of(failureCeiling, commandTimeout.dividedBy(5).multipliedBy(3)));
         var timeouts = new NodeOptions.Timeouts(
-                commandTimeout, sessionTimeout, drainTimeout, failureTimeout, ceiling, layout.jobPatience());
+                commandTimeout, sessionTimeout, drainTimeout, failureTimeout, ceiling, layout.jobPatience(), jobGrace);
         NodeOptions.within("readLeases", layout.readLease(), Duration.ZERO, Duration.ofMinutes(1));
         if (heartbeat != null) {
             NodeOptions.within("heartbeat", heartbeat, Duration.ofNanos(1), Duration.ofDays(30));

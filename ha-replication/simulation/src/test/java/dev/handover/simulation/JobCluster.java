@@ -195,7 +195,7 @@ final class JobCluster implements AutoCloseable {
                         Stream.of(member.leadership),
                         member.jobs.values().stream().map(Job::leadership))
                 .distinct()
-                .map(name -> name.suspend(GRACE, GRACE))
+                .map(name -> name.suspend(GRACE, new CompletableFuture<>(), GRACE))
                 .toList()
                 .forEach(simulator.world()::join);
         simulator.world().join(member.engine.leave());

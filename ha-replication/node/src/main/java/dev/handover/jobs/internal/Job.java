@@ -355,8 +355,7 @@ public final class Job {
             } else if (outcome != RunResult.Outcome.LOST) {
                 recordOnce(outcome, failure == null ? "" : RunResult.describe(failure));
             } else if (recordOnce(outcome, "it was interrupted, because its instance stopped or lost the leadership")) {
-                giveUp("a run was interrupted, because this instance stops or no longer leads. At a stop, a longer"
-                        + " drain timeout (handover.drain-timeout) lets it finish");
+                giveUp("a run was interrupted, because this instance stops or no longer leads");
             }
             if (leave(turn)) {
                 if (tick != null) {

@@ -4,6 +4,7 @@ import dev.handover.Registration;
 import dev.handover.internal.Environment;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
+import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupLeadership;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
@@ -26,18 +27,26 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * A leadership as its jobs see it. It tells "no leader" from "another leader", lets calls wait for an election, and
  * ends the calls before a stop transfers it. Any thread.
  */
 public final class JobLeadership {
+    private static final Logger LOG = Loggers.of(JobLeadership.class);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long SLOW_ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final Duration FAILOVER_WAIT = Duration.ofSeconds(5);
     private static final Duration START_WAIT = Duration.ofSeconds(15);
     /** Outlasts the restart of a group whose disposable instances were all killed. */
     private static final Duration RESTART_WAIT = Duration.ofMinutes(1);
+
+    private static final String CUT = "{}: the stop interrupts a run after its grace period of {}. To let it finish,"
+            + " raise handover.drain-timeout (in plain Java, drainTimeout), and your platform's time for a stop";
+    private static final String OVERLAPS = "A job of '{}' has not returned within {} of its interrupt, and may overlap"
+            + " with the next leader's. Let it end on an interrupt or check Leading.isValid() between its steps, or"
+            + " raise handover.drain-timeout (in plain Java, drainTimeout)";
 
     /**
      * The last other leader that this instance has followed.
@@ -352,20 +361,31 @@ public final class JobLeadership {
     /**
      * Makes the leadership invalid until {@link #resume}, and ends its calls.
      *
-     * @param notice how long calls may go on before they are interrupted
+     * @param grace how long calls may go on before they are interrupted
+     * @param sooner ends the grace period early
      * @param limit how long to wait for them after that
-     * @return completes when the leadership can be transferred; with false if a call still runs
+     * @return completes when the leadership can be transferred
      */
-    public CompletableFuture<Boolean> suspend(Duration notice, Duration limit) {
+    public CompletableFuture<?> suspend(Duration grace, CompletableFuture<?> sooner, Duration limit) {
         Thread stopper = Thread.currentThread();
         isDraining = true;
         phase.updateAndGet(now -> now | 1);
-        return whenIdle(Move.TRANSFER, notice)
-                .thenCompose(inTime -> {
+        return CompletableFuture.anyOf(whenIdle(Move.TRANSFER, grace), sooner)
+                .thenCompose(over -> {
                     isDraining = false;
+                    runs.awaited(Move.STOP, stopper).stream()
+                            .filter(run -> !Boolean.TRUE.equals(over))
+                            .map(ElectionRuns.Run::job)
+                            .distinct()
+                            .forEach(job -> LOG.warn(CUT, job, JobPlan.text(grace)));
                     return whenEnded(runs.interrupt(stopper), limit);
                 })
-                .thenCompose(ended -> release().thenApply(stored -> ended));
+                .thenCompose(hasEnded -> {
+                    if (!hasEnded) {
+                        LOG.warn(OVERLAPS, name, limit);
+                    }
+                    return release();
+                });
     }
 
     /** Lets the schedules store what the next leader must know. Completes with false if that takes too long. */

@@ -166,15 +166,7 @@ public final class NodeJobs implements JobPort.Attachment {
         if (name.stopped == null) {
             endSchedule(name);
             Duration limit = Collections.max(List.of(port.drainTimeout(), name.leadership.patience()));
-            name.stopped = name.leadership.suspend(port.drainTimeout(), limit).thenAccept(hasEnded -> {
-                if (!hasEnded) {
-                    LOG.warn(
-                            "{}: a run has not returned within {} of its interrupt, and may overlap with the next"
-                                    + " leader's. Let it end on an interrupt, or raise drainTimeout",
-                            group,
-                            limit);
-                }
-            });
+            name.stopped = name.leadership.suspend(port.grace(), new CompletableFuture<>(), limit);
         }
         return name.stopped;
     }

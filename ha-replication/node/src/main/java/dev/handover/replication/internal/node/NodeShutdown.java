@@ -9,10 +9,12 @@ import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.replica.LeaderWork;
 import dev.handover.replication.internal.replica.Replica;
+import dev.handover.replication.internal.settings.ReplicaLimits;
 import dev.handover.replication.internal.threads.ClosingThread;
 import dev.handover.replication.internal.values.DependentParts;
 import dev.handover.replication.internal.values.JobPort;
 import dev.handover.replication.internal.values.LingeringRuns;
+import dev.handover.replication.internal.values.Move.Calls;
 import dev.handover.replication.internal.values.SharedResources;
 import dev.handover.replication.protocol.ReplicaLimit;
 import java.time.Duration;
@@ -56,8 +58,12 @@ public final class NodeShutdown {
         environment = node.environment();
         jobs = new JobPort(
                 node.options().timeouts().drain(),
+                node.options().timeouts().jobGrace(),
                 node.options().attributes().getOrDefault(MemberAttributes.VERSION, ""),
                 (group, avoids) -> node.membership().avoid(group, avoids),
+                groups -> stopJobs(node.replicas().stream()
+                        .filter(replica -> groups.test(replica.group()))
+                        .toList()),
                 new LingeringRuns(
                         environment,
                         node.self(),
@@ -110,8 +116,9 @@ public final class NodeShutdown {
     private void stopAll(Collection<Replica> leaving, Runnable afterJobs) {
         List<CompletableFuture<Void>> deliveries =
                 leaving.stream().map(this::finishDelivery).toList();
+        CompletableFuture<?> runs = stopJobs(leaving);
         endTasks(leaving, Long.MAX_VALUE);
-        leaving.forEach(replica -> environment.join(jobs.stop(replica.group())));
+        environment.join(runs);
         deliveries.forEach(environment::join);
         afterJobs.run();
         releaseLocks(leaving);
@@ -125,6 +132,32 @@ public final class NodeShutdown {
             inSync.forEach(this::awaitStopped);
             return inSync.stream().map(Replica::group).toList();
         });
+    }
+
+    /** Ends the jobs. While a run finishes, each other group moves when it is idle, except for shared state. */
+    private CompletableFuture<?> stopJobs(Collection<Replica> leaving) {
+        boolean hasRun = node.colours().allRuns().stream().anyMatch(runs -> runs.has(Calls.SCHEDULED));
+        for (Replica replica : leaving) {
+            if (hasRun && replica.hosted() == null) {
+                CompletableFuture.allOf(
+                                finishDelivery(replica),
+                                endTasksSoon(replica, Long.MAX_VALUE),
+                                jobs.stop(replica.group()))
+                        .thenRun(() -> giveAway(replica));
+            }
+        }
+        return CompletableFuture.allOf(
+                leaving.stream().map(replica -> jobs.stop(replica.group())).toArray(CompletableFuture[]::new));
+    }
+
+    /** No job comes back here. A state machine may, because the run can need it after all other nodes have stopped. */
+    private void giveAway(Replica replica) {
+        if (!replica.guarantees().hasState()) {
+            node.loop().tryRun(() -> replica.shutdown().prepareStop(new CompletableFuture<>(), 0));
+        } else if (replica.status().role().leads()
+                && !ReplicaLimits.heirs(replica.status()).isEmpty()) {
+            replica.calls().leadershipTransfers().ask(null); // after a failure, the stop tries again
+        }
     }
 
     /** Waits until the holders of shared locks have given them back. Other groups are transferred meanwhile. */
@@ -159,7 +192,7 @@ public final class NodeShutdown {
     }
 
     /** Does the same for one replica without blocking. */
-    private CompletableFuture<Void> endTasksSoon(Replica replica, Duration timeout) {
+    private CompletableFuture<Void> endTasksSoon(Replica replica, long atMostNanos) {
         LeaderWork work = replica.shutdown().leaderWork();
         if (!work.hasTasks()) {
             work.endTasks();
@@ -167,7 +200,7 @@ public final class NodeShutdown {
         }
         work.closedByThisThread();
         return CompletableFuture.runAsync(
-                () -> endTasks(List.of(replica), timeout.toNanos()),
+                () -> endTasks(List.of(replica), atMostNanos),
                 task -> ClosingThread.run(environment, threadName(), false, task));
     }
 
@@ -263,7 +296,7 @@ public final class NodeShutdown {
                     .completeOnTimeout(
                             jobs.stop(replica.group()).copy(), null, timeout.toNanos(), TimeUnit.NANOSECONDS);
             CompletableFuture<Void> idle =
-                    CompletableFuture.allOf(finishDelivery(replica), endTasksSoon(replica, timeout), runs);
+                    CompletableFuture.allOf(finishDelivery(replica), endTasksSoon(replica, timeout.toNanos()), runs);
             all.add(idle.thenCompose(finished -> {
                 if (!node.loop().tryRun(prepare)) {
                     done.complete(null); // the node is closed

@@ -44,7 +44,8 @@ public record NodeOptions(
             Duration drain,
             Duration failure,
             Duration failureCeiling,
-            Duration jobPatience) {
+            Duration jobPatience,
+            Duration jobGrace) {
         public Timeouts {
             within("failureTimeout", failure, Duration.ofNanos(10), Duration.ofDays(30));
             within("drainTimeout", drain, Duration.ofMillis(1), Duration.ofMinutes(10));

@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,18 +27,30 @@ public final class JobPort {
         void close();
     }
 
+    /** Leaves a third of Kubernetes' 30 s for the rest of a stop. */
+    public static final Duration DEFAULT_GRACE = Duration.ofSeconds(20);
+
     private final Duration drainTimeout;
+    private final Duration grace;
     private final String version;
     private final BiConsumer<GroupId, Boolean> avoidance;
+    private final Function<Predicate<GroupId>, CompletableFuture<?>> stopper;
     private final LingeringRuns lingering;
     private volatile @Nullable Attachment attached;
     private volatile @Nullable Instant storeRestored;
     private volatile boolean closed;
 
     public JobPort(
-            Duration drainTimeout, String version, BiConsumer<GroupId, Boolean> avoidance, LingeringRuns lingering) {
+            Duration drainTimeout,
+            Duration grace,
+            String version,
+            BiConsumer<GroupId, Boolean> avoidance,
+            Function<Predicate<GroupId>, CompletableFuture<?>> stopper,
+            LingeringRuns lingering) {
+        this.stopper = stopper;
         this.lingering = lingering;
         this.drainTimeout = drainTimeout;
+        this.grace = grace;
         this.version = version;
         this.avoidance = avoidance;
     }
@@ -55,6 +69,11 @@ public final class JobPort {
 
     public Duration drainTimeout() {
         return drainTimeout;
+    }
+
+    /** Returns how long a stop lets a scheduled run go on. */
+    public Duration grace() {
+        return grace;
     }
 
     /** Returns the version of the application; empty if the node announces none. */
@@ -89,6 +108,11 @@ public final class JobPort {
     public CompletableFuture<?> stop(GroupId group) {
         Attachment jobs = attached;
         return jobs == null ? CompletableFuture.completedFuture(null) : jobs.stop(group);
+    }
+
+    /** Ends the jobs of these groups, and meanwhile transfers those that have no run. */
+    public CompletableFuture<?> stopAll(Predicate<GroupId> groups) {
+        return stopper.apply(groups);
     }
 
     public CompletableFuture<?> leave() {

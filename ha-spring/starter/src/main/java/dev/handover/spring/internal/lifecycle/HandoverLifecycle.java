@@ -54,7 +54,7 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
     private final Duration handOverTimeout;
     private final RunningJobs jobs;
     /** How long a stop waits for jobs before it interrupts them. */
-    private volatile Duration jobNotice;
+    private volatile JobGracePeriod grace = JobGracePeriod.DEFAULT;
 
     private final HandoverProperties properties;
     private final Duration drainTimeout;
@@ -84,7 +84,6 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
         this.jobs = jobs;
         drainTimeout = Objects.requireNonNullElse(properties.drainTimeout(), JobGracePeriod.DEFAULT_DRAIN_TIMEOUT);
         this.properties = properties;
-        jobNotice = drainTimeout;
         stopDelay = properties.stopDelay();
         boolean readyIsTold =
                 context.getBeanProvider(ApplicationArguments.class).getIfAvailable() != null;
@@ -107,7 +106,7 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
     @Override
     public void start() {
         running = true;
-        jobNotice = JobGracePeriod.of(context, properties.drainTimeout());
+        grace = JobGracePeriod.of(context, properties.drainTimeout());
         allowTimeToStop();
         if (ready) {
             join();
@@ -119,7 +118,7 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
      * the web server.
      */
     private void allowTimeToStop() {
-        Duration needed = jobNotice
+        Duration needed = grace.ofRuns()
                 .plus(jobTimeout())
                 .plus(handOverTimeout)
                 .plus(stopDelay)
@@ -181,7 +180,7 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
         logged.clear();
         // After a mere stop, the context may start again.
         boolean closes = context instanceof ConfigurableApplicationContext closing && closing.isClosed();
-        RunningJobs.Ends ends = jobs.suspend(jobNotice, jobTimeout());
+        RunningJobs.Ends ends = jobs.suspend(grace, jobTimeout());
         (ready ? handOverAll(ends, closes) : ends.ofAll()).whenComplete((done, failure) -> {
             if (failure != null) {
                 LOG.warn(
@@ -195,7 +194,7 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
         });
     }
 
-    /** Transfers each group with jobs as soon as they have ended. The others follow last, because jobs may use them. */
+    /** Transfers each group with jobs as soon as they have ended. What jobs may still use is given up last. */
     private CompletableFuture<Void> handOverAll(RunningJobs.Ends ends, boolean closes) {
         List<ManagedLog> all = logs.get();
         List<? extends LeadershipSource> candidacies = elections.stream().toList();
@@ -203,8 +202,13 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
         ends.ofGroups()
                 .forEach((group, end) ->
                         steps.add(end.thenCompose(idle -> handOver(all, group::equals, List.of(), closes))));
-        steps.add(ends.ofAll()
-                .thenCompose(idle -> handOver(all, group -> !ends.ofGroups().containsKey(group), candidacies, closes)));
+        Predicate<GroupId> others = group -> !ends.ofGroups().containsKey(group);
+        CompletableFuture<?> allJobs = all.stream()
+                .filter(log -> closes && log.joined() != null)
+                .findFirst()
+                .<CompletableFuture<?>>map(log -> CompletableFuture.allOf(ends.ofAll(), log.stopJobs(others)))
+                .orElse(ends.ofAll());
+        steps.add(allJobs.thenCompose(idle -> handOver(all, others, candidacies, closes)));
         return CompletableFuture.allOf(steps.toArray(CompletableFuture[]::new));
     }
 

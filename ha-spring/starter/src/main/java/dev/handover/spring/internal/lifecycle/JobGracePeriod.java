@@ -1,5 +1,6 @@
 package dev.handover.spring.internal.lifecycle;
 
+import dev.handover.replication.internal.values.JobPort;
 import dev.handover.spring.internal.fields.SpringField;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,22 +16,26 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
-/** Finds out how long the application lets a job go on at a stop, before it is interrupted. */
-final class JobGracePeriod {
+/**
+ * How long the application lets a job go on at a stop, before it is interrupted.
+ *
+ * @param ofRuns for scheduled methods
+ * @param ofOtherCalls for methods without a schedule, which may be endless
+ */
+record JobGracePeriod(Duration ofRuns, Duration ofOtherCalls) {
     static final String PHASE_TIMEOUT = "spring.lifecycle.timeout-per-shutdown-phase";
     static final Duration DEFAULT_PHASE_TIMEOUT = Duration.ofSeconds(30);
     static final Duration DEFAULT_DRAIN_TIMEOUT = Duration.ofSeconds(2);
+    static final JobGracePeriod DEFAULT = new JobGracePeriod(JobPort.DEFAULT_GRACE, DEFAULT_DRAIN_TIMEOUT);
 
     private static final List<String> AWAITS = List.of(
             "spring.task.scheduling.shutdown.await-termination", "spring.task.execution.shutdown.await-termination");
-
-    private JobGracePeriod() {}
 
     /**
      * Returns the longest time that is set for Handover, a scheduler or an executor. If none is, the time-out of a
      * shutdown phase counts, if that is set.
      */
-    static Duration of(ApplicationContext context, @Nullable Duration drainTimeout) {
+    static JobGracePeriod of(ApplicationContext context, @Nullable Duration drainTimeout) {
         Binder settings = Binder.get(context.getEnvironment());
         Duration phase = settings.bind(PHASE_TIMEOUT, Duration.class).orElse(null);
         List<Duration> set = new ArrayList<>();
@@ -51,7 +56,8 @@ final class JobGracePeriod {
                     .filter(millis -> millis > 0)
                     .ifPresent(millis -> set.add(Duration.ofMillis(Math.min(millis, Integer.MAX_VALUE))));
         }
-        return set.isEmpty() ? Objects.requireNonNullElse(phase, DEFAULT_DRAIN_TIMEOUT) : Collections.max(set);
+        Duration chosen = set.isEmpty() ? phase : Collections.max(set);
+        return chosen == null ? DEFAULT : new JobGracePeriod(chosen, chosen);
     }
 
     private static Optional<Long> terminationMillis(Object runner) {

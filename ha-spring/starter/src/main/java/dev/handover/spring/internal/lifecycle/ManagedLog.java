@@ -19,6 +19,7 @@ import dev.handover.replication.Session;
 import dev.handover.replication.SnapshotStatus;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.TransferResult;
+import dev.handover.replication.internal.NodeJobPorts;
 import dev.handover.shared.SharedState;
 import dev.handover.spring.internal.observation.LogObservations;
 import dev.handover.spring.internal.properties.HandoverProperties;
@@ -161,6 +162,11 @@ public final class ManagedLog implements ReplicatedLog {
      */
     CompletableFuture<Void> prepareClose(Duration timeout, Predicate<GroupId> groups) {
         return node.prepareClose(timeout, other -> groups.test(other) && !isSharedState(other));
+    }
+
+    /** Ends the plain Java jobs of these groups. While runs finish on the node, its other groups move. */
+    CompletableFuture<?> stopJobs(Predicate<GroupId> groups) {
+        return NodeJobPorts.of(node).stopAll(groups);
     }
 
     boolean isSharedState() {

@@ -3,23 +3,22 @@ package dev.handover.spring.internal.lifecycle;
 import dev.handover.GroupId;
 import dev.handover.jobs.internal.JobLeadership;
 import dev.handover.leadership.LeadershipSource;
-import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupLeadership;
 import dev.handover.replication.internal.values.Move;
+import dev.handover.timing.Timers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The leaderships of {@code @LeaderOnly} methods that this application joins and transfers. A stop ends their calls
  * first, so that they do not overlap with those of the next leader. Any thread.
  */
 public final class RunningJobs {
-    private static final Logger LOG = Loggers.of(RunningJobs.class);
 
     private final Thread starter = Thread.currentThread();
     private final CompletableFuture<Void> joined = new CompletableFuture<>();
@@ -32,7 +31,7 @@ public final class RunningJobs {
     public synchronized void add(JobLeadership leadership) {
         all.add(leadership);
         if (suspended) {
-            leadership.suspend(Duration.ZERO, Duration.ZERO);
+            leadership.suspend(Duration.ZERO, new CompletableFuture<>(), Duration.ZERO);
         }
     }
 
@@ -49,30 +48,34 @@ public final class RunningJobs {
     /**
      * Makes all leaderships invalid until {@link #resume}, and ends their calls.
      *
-     * @param notice how long calls may go on before they are interrupted
+     * @param grace how long calls may go on before they are interrupted
      * @param limit how long to wait for them after that
      */
-    synchronized Ends suspend(Duration notice, Duration limit) {
+    synchronized Ends suspend(JobGracePeriod grace, Duration limit) {
         suspended = true;
         Map<GroupId, CompletableFuture<?>> ofGroups = new TreeMap<>();
         List<CompletableFuture<?>> ends = new ArrayList<>();
+        CompletableFuture<Boolean> runsEnded = new CompletableFuture<>();
         for (JobLeadership leadership : all) {
-            CompletableFuture<?> end = leadership.suspend(notice, limit).thenAccept(ended -> {
-                if (!ended) {
-                    LOG.warn(
-                            "A @LeaderOnly method of '{}' has not returned within {} of its interrupt, and may overlap"
-                                    + " with the next leader's. Let it end on an interrupt or check Leading.isValid()"
-                                    + " between its steps, or raise handover.drain-timeout",
-                            leadership.name(),
-                            limit);
-                }
-            });
+            CompletableFuture<?> end = leadership.suspend(grace.ofRuns(), runsEnded, limit);
             ends.add(end);
             if (leadership.source() instanceof GroupLeadership group) {
                 ofGroups.merge(group.log().group(), end, (one, other) -> CompletableFuture.allOf(one, other));
             }
         }
-        return new Ends(ofGroups, CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)));
+        // Other calls may be endless. They get more than their own time only while a scheduled run may need them.
+        var notice = Timers.SHARED.completeOnTimeout(
+                new CompletableFuture<>(),
+                true,
+                TimeUnit.NANOSECONDS.convert(grace.ofOtherCalls()),
+                TimeUnit.NANOSECONDS);
+        CompletableFuture.allOf(all.stream()
+                        .map(leadership -> leadership.whenIdle(Move.STOP, grace.ofRuns()))
+                        .toArray(CompletableFuture[]::new))
+                .runAfterBoth(notice, () -> runsEnded.complete(false));
+        return new Ends(
+                ofGroups,
+                CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)).thenRun(() -> notice.cancel(false)));
     }
 
     /** Completes when the present calls under that leadership have ended, or after this time. A stop waits itself. */

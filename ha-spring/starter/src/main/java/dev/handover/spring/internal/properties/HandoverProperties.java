@@ -87,7 +87,7 @@ import org.springframework.util.unit.DataSize;
  *     Sessions of dead processes use memory for this long. Default: 10m.
  * @param drainTimeout How long a stop waits, for each group, until the other replicas have everything. Running
  *     LeaderOnly methods are interrupted after this time, unless their scheduler awaits its tasks for longer.
- *     Default: 2s.
+ *     If no such time is set, scheduled methods get 20s. Default: 2s.
  * @param jobPatience How long the instance that runs a job may be silent before another one begins the job, and how
  *     long a stop waits for an interrupted job. The end of a process is noticed at once. With 0,
  *     handover.failure-timeout applies. Default: 10s, but 0 with a second site.

@@ -20,11 +20,11 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 class JobGracePeriodTest {
     @ParameterizedTest
     @CsvSource({
-        ",,,, PT2S",
+        ",,,, PT20S",
         "PT25S,,,, PT25S",
         ", true, 60s,, PT60S",
         "PT5S, true, 60s,, PT60S",
-        ", false, 60s,, PT2S",
+        ", false, 60s,, PT20S",
         ", true,,, PT30S",
         ",,, 45s, PT45S",
         "PT5S,,, 45s, PT5S"
@@ -37,7 +37,8 @@ class JobGracePeriodTest {
         try (GenericApplicationContext context = new GenericApplicationContext()) {
             context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("test", settings));
             context.refresh();
-            assertThat(JobGracePeriod.of(context, drain)).isEqualTo(grace);
+            assertThat(JobGracePeriod.of(context, drain))
+                    .isEqualTo(new JobGracePeriod(grace, grace.toSeconds() == 20 ? Duration.ofSeconds(2) : grace));
         }
     }
 
@@ -47,10 +48,12 @@ class JobGracePeriodTest {
         pool.setAwaitTerminationSeconds(40);
         new ApplicationContextRunner()
                 .withBean(ThreadPoolTaskExecutor.class, () -> pool)
-                .run(context -> assertThat(JobGracePeriod.of(context, null)).hasSeconds(40));
+                .run(context ->
+                        assertThat(JobGracePeriod.of(context, null).ofRuns()).hasSeconds(40));
         new ApplicationContextRunner()
                 .withPropertyValues("spring.task.execution.shutdown.await-termination=true")
-                .run(context -> assertThat(JobGracePeriod.of(context, null)).hasSeconds(30));
+                .run(context ->
+                        assertThat(JobGracePeriod.of(context, null).ofRuns()).hasSeconds(30));
     }
 
     @Test
@@ -62,7 +65,8 @@ class JobGracePeriodTest {
         for (TaskScheduler scheduler : List.of(pool, simple)) {
             new ApplicationContextRunner()
                     .withBean(TaskScheduler.class, () -> scheduler)
-                    .run(context -> assertThat(JobGracePeriod.of(context, null)).hasSeconds(40));
+                    .run(context -> assertThat(JobGracePeriod.of(context, null).ofRuns())
+                            .hasSeconds(40));
         }
     }
 }
