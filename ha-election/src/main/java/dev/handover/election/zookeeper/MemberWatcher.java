@@ -23,7 +23,8 @@ import org.slf4j.Logger;
  * one read at a time. There are few members, and they change rarely.
  *
  * <p>An outage of ZooKeeper can end all sessions, and their clients return one by one. So after each new connection,
- * the members that were listed stay for one session time-out (D13).
+ * the members that were listed stay for one session time-out (D13). Further connections do not extend that time for a
+ * member that has not returned.
  */
 final class MemberWatcher implements Watcher, Registration {
     private static final Logger LOG = Loggers.of(MemberWatcher.class);
@@ -44,6 +45,9 @@ final class MemberWatcher implements Watcher, Registration {
     private long connection;
     /** When the members that are missing since that connection began no longer count as returning. */
     private long returnNanos = System.nanoTime();
+
+    /** Until when each missing member stays. */
+    private final Map<NodeId, Long> awaitedNanos = new TreeMap<>();
 
     private volatile boolean closed;
 
@@ -117,11 +121,18 @@ final class MemberWatcher implements Watcher, Registration {
         }
         connection = present;
         if (before == null || System.nanoTime() - returnNanos >= 0) {
+            awaitedNanos.clear();
             return found;
         }
         Map<NodeId, Member> all = new TreeMap<>();
         before.forEach(member -> all.put(member.node(), member));
-        found.forEach(member -> all.put(member.node(), member));
+        all.keySet()
+                .removeIf(node -> System.nanoTime() - awaitedNanos.computeIfAbsent(node, first -> returnNanos) >= 0);
+        awaitedNanos.keySet().retainAll(all.keySet());
+        for (Member member : found) {
+            all.put(member.node(), member);
+            awaitedNanos.remove(member.node());
+        }
         return List.copyOf(all.values());
     }
 

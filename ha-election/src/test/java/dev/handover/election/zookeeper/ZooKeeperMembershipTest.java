@@ -78,13 +78,13 @@ class ZooKeeperMembershipTest {
     }
 
     @Test
-    void shouldKeepMembersForASessionTimeoutAfterItsOwnOutage() throws Exception {
+    void shouldKeepMembersForOneSessionTimeoutHoweverOftenItReconnects() throws Exception {
         ZooKeeperConfigurationStore late = open();
         Await.get(late.membership().announce(member("a", 7101)));
         String address = server.connectString();
         try (TcpProxy proxy = new TcpProxy(Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)));
                 var watching = ZooKeeperConfigurationStore.builder(proxy.connectString())
-                        .sessionTimeout(Duration.ofSeconds(2))
+                        .sessionTimeout(Duration.ofSeconds(4))
                         .build()) {
             List<List<Member>> later = new CopyOnWriteArrayList<>();
             watching.membership().watch(later::add);
@@ -96,7 +96,18 @@ class ZooKeeperMembershipTest {
             Await.get(open().membership().announce(member("b", 7102)));
             proxy.refuse(false);
 
-            Await.until("a has not returned", () -> last(later).equals(List.of(member("b", 7102))));
+            Await.until("it is connected again", () -> last(later).contains(member("b", 7102)));
+            Await.despiteExceptions("a has not returned", () -> {
+                // ZooKeeper answers in order, so the list and its members are read before the next cut.
+                for (int read = 0; read < 10; read++) {
+                    Await.get(watching.groups());
+                }
+                boolean isGone = last(later).equals(List.of(member("b", 7102)));
+                if (!isGone) {
+                    proxy.cut();
+                }
+                return isGone;
+            });
             assertThat(later).contains(List.of(member("a", 7101), member("b", 7102)));
         }
     }

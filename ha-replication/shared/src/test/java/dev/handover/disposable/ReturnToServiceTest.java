@@ -28,13 +28,15 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each wait of a disposable group ends in service, whatever its callers and single instances do meanwhile. */
 @Tag(Tier.SLOW)
 class ReturnToServiceTest {
     private static final GroupId SHARED = GroupId.of("shared");
 
-    private final Pods pods = new Pods();
+    private Pods pods = new Pods();
 
     @AfterEach
     void end() {
@@ -78,6 +80,25 @@ class ReturnToServiceTest {
                 .isGreaterThanOrEqualTo(Duration.ofSeconds(10));
         assertThat(next.call(() -> SharedState.join(next.node).map("m").get("k")))
                 .isEqualTo("v");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void shouldRestartOnADatabaseThatKeepsStalling(long seed) {
+        pods.close();
+        pods = new Pods(seed);
+        pods.hasOtherArchive = seed == 1;
+        pods.start(2).forEach(old -> old.process.kill());
+        Pod next = pods.begin();
+        var random = pods.simulator.newRandom();
+        for (int round = 0; round < 9; round++) {
+            pods.database.lock(StoreTable.NAME, any -> true);
+            pods.simulator.sleep(Duration.ofMillis(random.nextInt(4100, 6000)));
+            pods.database.unlock(StoreTable.NAME);
+            pods.pass(6);
+        }
+        assertThat(next.serves(STATE)).as("%s", pods).isTrue();
+        assertThat(next.node.members()).hasSize(1);
     }
 
     @Test

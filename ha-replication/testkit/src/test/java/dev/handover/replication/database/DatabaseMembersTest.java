@@ -76,6 +76,23 @@ class DatabaseMembersTest extends DatabaseScenario {
     }
 
     @Test
+    void shouldDropOnlyAKilledNodeWhileTheDatabaseKeepsStalling() throws Exception {
+        List<DatabaseStore> stores = List.of(announced("a"), announced("b"), announced("c"));
+        pass(30);
+        List<List<String>> lists = listsOf(stores.get(0));
+
+        process(stores.get(2)).kill();
+        for (long seconds : List.of(5, 5, 20, 5, 20, 5, 5)) {
+            database.freeze();
+            pass(seconds);
+            database.thaw();
+            pass(6);
+        }
+
+        assertThat(lists).containsExactly(List.of("a", "b", "c"), List.of("a", "b"));
+    }
+
+    @Test
     void shouldKeepRunningNodesThroughOutagesAndJumpsOfTheDatabasesClock() throws Exception {
         List<DatabaseStore> stores = List.of(announced("a"), announced("b"), announced("c"));
         pass(30);

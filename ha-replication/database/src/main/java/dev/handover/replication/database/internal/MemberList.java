@@ -3,19 +3,23 @@ package dev.handover.replication.database.internal;
 import dev.handover.coordination.Member;
 import dev.handover.logging.Loggers;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * Decides which nodes are listed: those whose rows were renewed recently, by the database's clock. After a failure of
- * the database or a jump of its clock, the listed ones stay until they have had time to renew their rows. Used on the
- * store's thread.
+ * the database or a jump of its clock, the listed ones stay until they have had time to renew their rows. Further
+ * failures pause that time, and do not begin it again (D13). Used on the store's thread.
  */
 final class MemberList {
     private static final Logger LOG = Loggers.of(MemberList.class);
+
+    private static final long POLL_MILLIS = TimeUnit.NANOSECONDS.toMillis(Timing.POLL_NANOS);
 
     /** A row that was decoded. Its member is null if it cannot be read. */
     private record Decoded(long stamp, @Nullable Member member) {}
@@ -31,6 +35,11 @@ final class MemberList {
     private boolean interrupted = true;
     /** Whether a missing row may belong to a node that runs. */
     private boolean hasLostRows;
+
+    /** A clock that stands still while the database does not answer. */
+    private long workedMillis;
+    /** When the row of each listed node was last found renewed, by that clock. */
+    private final Map<String, Long> renewedMillis = new TreeMap<>();
 
     MemberList(KnownRows known) {
         this.known = known;
@@ -51,6 +60,7 @@ final class MemberList {
         if (interrupted || Math.abs(nowMillis - polledMillis) > Timing.EXPIRY_MILLIS / 2) {
             steadySinceMillis = nowMillis;
         }
+        workedMillis += Math.min(Math.abs(nowMillis - polledMillis), POLL_MILLIS);
         interrupted = false;
         hasPolled = true;
         polledMillis = nowMillis;
@@ -85,6 +95,9 @@ final class MemberList {
         SortedMap<String, Decoded> next = hasLostRows ? new TreeMap<>(listed) : new TreeMap<>();
         for (Row row : known.withPrefix(KnownRows.MEMBERS)) {
             Decoded before = listed.get(row.name());
+            if (ageMillis(row) < Timing.EXPIRY_MILLIS) {
+                renewedMillis.put(row.name(), workedMillis);
+            }
             if (ageMillis(row) < Timing.EXPIRY_MILLIS || (before != null && !isSteady())) {
                 byte[] content = row.content();
                 if (content != null && (before == null || before.stamp != row.stamp())) {
@@ -94,6 +107,8 @@ final class MemberList {
                 }
             }
         }
+        renewedMillis.values().removeIf(millis -> workedMillis - millis > Timing.EXPIRY_MILLIS + POLL_MILLIS);
+        next.keySet().retainAll(renewedMillis.keySet());
         listed = next;
         List<Member> before = members;
         members = next.values().stream()

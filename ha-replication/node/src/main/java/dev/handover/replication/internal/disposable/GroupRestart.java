@@ -113,7 +113,10 @@ final class GroupRestart {
         State before = state;
         state = now;
         noticeWait = waits.read(replica.group(), now);
-        contact.answered(environment.nanoTime());
+        long nanos = environment.nanoTime();
+        contact.answered(
+                nanos,
+                now != null && now.group().notice() != null && presentWait().leftNanos(waitNanos(now), nanos) <= 0);
         if (now != null && (before == null || !now.isSameWait(before))) {
             hasLoadedArchive = false;
             isUnmarked = false;

@@ -65,11 +65,11 @@ public final class MembersWithoutStore implements NodeExtension {
 
         private void read(long begunNanos) {
             long nanos = replica.environment().nanoTime(); // the read may have waited for the store since its beginning
-            contact.answered(nanos);
             Set<NodeId> unlisted = unlistedMembers();
             unlistedSince.keySet().retainAll(unlisted);
             unlisted.forEach(node -> unlistedSince.putIfAbsent(node, nanos));
             unlisted.removeIf(node -> begunNanos - unlistedSince.getOrDefault(node, nanos) < UNLISTED_NANOS);
+            contact.answered(nanos, !reported.containsAll(unlisted));
             if (!contact.isSteady(nanos)) {
                 unlisted.retainAll(reported); // D13: the others may be returning from the same outage
             }

@@ -15,19 +15,25 @@ public final class StoreContact {
     private boolean hasAnswered;
     private long answeredNanos;
     private long othersBackNanos;
-    private boolean followsGap;
+    /** Whether the decision that is due has had its time. */
+    private boolean isGranted;
 
-    /** Notes an answer of the store. */
-    public void answered(long nanos) {
+    /**
+     * Notes an answer of the store.
+     *
+     * @param isDue whether a decision waits only for {@link #isSteady}. Just one gap can postpone it, or a store that
+     *     keeps stalling would do so for ever
+     */
+    public void answered(long nanos, boolean isDue) {
         boolean isGap = hasAnswered && nanos - answeredNanos > GAP_NANOS;
         if (!hasAnswered) {
             othersBackNanos = nanos;
-        } else if (isGap && !followsGap) { // a store that is always slow must not postpone decisions for ever
+        } else if (isGap && !(isDue && isGranted)) {
             othersBackNanos = nanos + RETURN_NANOS;
         }
         hasAnswered = true;
         answeredNanos = nanos;
-        followsGap = isGap;
+        isGranted = isDue && (isGranted || isGap);
     }
 
     /** Returns whether the store answers, and the other nodes have had time to return after the last gap. */

@@ -7,10 +7,11 @@ import org.junit.jupiter.api.Test;
 
 class StoreContactTest {
     private final StoreContact contact = new StoreContact();
+    private boolean isDue;
 
     private boolean isSteadyAfterAnswersAt(int... seconds) {
         for (int second : seconds) {
-            contact.answered(SECONDS.toNanos(second));
+            contact.answered(SECONDS.toNanos(second), isDue);
         }
         return contact.isSteady(SECONDS.toNanos(seconds[seconds.length - 1]));
     }
@@ -31,6 +32,18 @@ class StoreContactTest {
 
     @Test
     void shouldBecomeSteadyWithAStoreThatIsAlwaysSlow() {
+        isDue = true;
         assertThat(isSteadyAfterAnswersAt(0, 5, 10, 15)).isTrue();
+    }
+
+    @Test
+    void shouldPostponeEachDecisionOnce() {
+        isDue = true;
+        assertThat(isSteadyAfterAnswersAt(0, 5, 7, 9, 14)).isFalse();
+        assertThat(isSteadyAfterAnswersAt(16)).isTrue();
+        isDue = false;
+        assertThat(isSteadyAfterAnswersAt(18)).isTrue();
+        isDue = true;
+        assertThat(isSteadyAfterAnswersAt(40)).isFalse();
     }
 }
