@@ -8,18 +8,17 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
  * Keeps apart applications that rely on their Curator namespaces for that. The first one records its namespace in the
- * cluster, and a client with another one is refused. The namespace is not part of the paths, because running nodes of
- * earlier releases would then elect a second leader. Any thread.
+ * cluster, and a client with another one is refused, or warned if the user has named the cluster. The namespace is not
+ * part of the paths, because running nodes of earlier releases would then elect a second leader. Any thread.
  */
 final class NamespaceClaim {
     private static final Logger LOG = Loggers.of(NamespaceClaim.class);
     private static final String RECORD = "curator-namespace";
-    /** Follows the namespace if the cluster is older than the record, and so may have nodes of several namespaces. */
+    /** Follows the namespace. Without it, nodes of an earlier release would refuse to share a named cluster. */
     private static final String OLDER = "\nolder";
 
     private final String own;
@@ -35,15 +34,14 @@ final class NamespaceClaim {
     }
 
     /** Returns the refusal if the cluster belongs to another namespace, and otherwise an empty text. */
-    CompletableFuture<String> make(RecordStore records, Supplier<CompletableFuture<Boolean>> hasGroups) {
+    CompletableFuture<String> make(RecordStore records) {
         if (isAdmitted) {
             return CompletableFuture.completedFuture("");
         }
-        return hasGroups.get().thenCompose(isUsed -> {
-            String claim = isUsed && !isDefault() ? own + OLDER : own; // earlier releases compare the default's bytes
-            return records.compareAndSet(RECORD, RecordStore.NOT_EXISTING, claim.getBytes(StandardCharsets.UTF_8))
-                    .thenApply(outcome -> refusal(outcome instanceof RecordOutcome.Applied ? claim : found(outcome)));
-        });
+
+        String claim = isDefault() ? own : own + OLDER; // earlier releases compare the default's bytes
+        return records.compareAndSet(RECORD, RecordStore.NOT_EXISTING, claim.getBytes(StandardCharsets.UTF_8))
+                .thenApply(outcome -> refusal(outcome instanceof RecordOutcome.Applied ? claim : found(outcome)));
     }
 
     private boolean isDefault() {
@@ -62,16 +60,12 @@ final class NamespaceClaim {
     private String refusal(String claim) {
         String owner = claim.replace(OLDER, "");
         if (!owner.equals(own)) {
-            boolean mayBeShared = isDefault() || claim.endsWith(OLDER);
             String problem = "/" + cluster + " in this ZooKeeper belongs to an application with the Curator namespace '"
                     + owner + "', and this one has '" + own + "'. Namespaces do not apply to Handover, so both would"
                     + " share their jobs and state. Give this application its own handover.cluster, in plain Java"
                     + " cluster(String)";
-            if (!isChosen || !mayBeShared) {
-                return problem + ". If the stored state is its own, "
-                        + (mayBeShared
-                                ? "set it to '" + cluster + "'"
-                                : "delete the znode /" + cluster + "/records/" + RECORD);
+            if (!isChosen) {
+                return problem + ". If the stored state is its own, set it to '" + cluster + "'";
             }
             LOG.warn("{}", problem);
         }

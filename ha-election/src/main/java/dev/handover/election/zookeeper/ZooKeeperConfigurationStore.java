@@ -117,7 +117,8 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
      * Returns a builder for a store with the servers, chroot, credentials and access list of the application's client.
      * The store opens a session of its own, and leaves the client open. Its znodes are not below the client's
      * namespace, and a cluster refuses the replicas of a second namespace: separate applications with {@link
-     * Builder#cluster}. If the client uses TLS, set {@link Builder#tls}.
+     * Builder#cluster}. Two namespaces that name the same cluster share it, with a warning. If the client uses TLS,
+     * set {@link Builder#tls}.
      *
      * @param client a started client from {@code CuratorFrameworkFactory}
      */
@@ -373,9 +374,7 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
      * @hidden
      */
     public CompletableFuture<String> claimNamespace() {
-        return namespace == null
-                ? CompletableFuture.completedFuture("")
-                : namespace.make(records, () -> groups().thenApply(found -> !found.isEmpty()));
+        return namespace == null ? CompletableFuture.completedFuture("") : namespace.make(records);
     }
 
     /** An application that gives up its disks must not elect a second leader for its jobs under a new path. */

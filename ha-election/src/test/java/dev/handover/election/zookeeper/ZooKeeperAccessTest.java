@@ -199,13 +199,17 @@ class ZooKeeperAccessTest {
                     .contains("'/production'", "'/staging'", "set it to 'used'");
             assertThat(refusal(ZooKeeperConfigurationStore.builder(client.usingNamespace("staging"))
                             .cluster("used")))
-                    .as("a cluster that is older than its claim may be shared")
+                    .as("a cluster that is named may be shared")
                     .isEmpty();
         }
     }
 
     @Test
-    void shouldRefuseASecondNamespaceInANewClusterEvenIfItIsNamed() throws Exception {
+    void shouldWarnOfASecondNamespaceInANewClusterThatIsNamed() throws Exception {
+        Logger logger = (Logger) LoggerFactory.getLogger(NamespaceClaim.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
         try (CuratorFramework client = curator().build()) {
             client.start();
             var production = ZooKeeperConfigurationStore.builder(client.usingNamespace("production"));
@@ -213,13 +217,11 @@ class ZooKeeperAccessTest {
             boot(production.cluster("news"));
             boot(production);
 
-            assertThatThrownBy(() -> boot(staging.cluster("news")))
-                    .cause()
-                    .isInstanceOf(StoreRefusedException.class)
-                    .hasMessageContainingAll("handover.cluster", "delete the znode /news/records/curator-namespace");
-            client.delete().forPath("/news/records/curator-namespace");
-            assertThat(refusal(staging)).isEmpty();
+            boot(staging.cluster("news"));
+        } finally {
+            logger.detachAppender(log);
         }
+        assertThat(log.list).singleElement().asString().contains("WARN", "'/production'", "'/staging'");
     }
 
     private static String refusal(ZooKeeperConfigurationStore.Builder builder) throws Exception {
@@ -245,6 +247,7 @@ class ZooKeeperAccessTest {
         assertThat(log.list).singleElement().asString().contains("/staging/billing");
     }
 
+    /** ZooKeeper does not promise this text, so the test also runs with the oldest supported client. */
     @Test
     void shouldUseTheServerOfAClientWhoseAddressesTheTrackerHasReplaced() throws Exception {
         try (CuratorFramework client = curator().build()) {
