@@ -82,7 +82,7 @@ final class DeployCommand {
                 recordNames().contains(RECORD + service) ? StoredSwitch.read(connection.store(), service) : null;
         deadlineNanos = environment.nanoTime() + LONGEST_RUN.toNanos();
         String colour = before == null ? firstColour() : nextColour(before);
-        while (before != null && awaitsRuns(colour)) {
+        while (before != null && awaitsRuns(colour, "nothing was deployed")) {
             before = StoredSwitch.read(connection.store(), service);
             colour = nextColour(before); // an operator may have gone back meanwhile
         }
@@ -111,13 +111,27 @@ final class DeployCommand {
         Step trial = trial(record, colour, known);
         if (trial == null) {
             output.print(record.describe(result.with("state", colour + " is live, without a comparison"), null));
-            return ExitCode.DONE;
+            return awaitOldColour(before, colour);
         }
         SwitchWait.End end = new SwitchWait(store, service, output).await(record, trial.number(), colour);
         output.print(end.record()
                 .describe(
                         result.with("state", end.step().headline() + end.step().reason()), end.step()));
-        return end.step().step() == SwitchStep.COMMITTED ? ExitCode.DONE : ExitCode.PROBLEMS;
+        return end.step().step() == SwitchStep.COMMITTED ? awaitOldColour(before, colour) : ExitCode.PROBLEMS;
+    }
+
+    /** With {@code --wait-for-jobs}, success means that a pipeline may stop the old colour. */
+    private ExitCode awaitOldColour(@Nullable StoredSwitch before, String colour) throws IOException, RefusedException {
+        deadlineNanos = environment.nanoTime() + LONGEST_RUN.toNanos();
+        boolean waits = arguments.has("--wait-for-jobs");
+        while (waits && before != null) {
+            waits = awaitsRuns(before.live(), "it must not be stopped, although " + colour + " is live");
+            if (!StoredSwitch.read(connection.store(), service).live().equals(colour)) {
+                output.say("warning: " + colour + " is no longer live, so do not stop " + before.live());
+                return ExitCode.PROBLEMS;
+            }
+        }
+        return ExitCode.DONE;
     }
 
     /** A store that does not answer is an error, because a guess could replace the live colour. */
@@ -171,17 +185,17 @@ final class DeployCommand {
     }
 
     /** Returns false if the colour finishes no run from the time when it was live. Otherwise it waits for a moment. */
-    private boolean awaitsRuns(String colour) throws IOException, RefusedException {
+    private boolean awaitsRuns(String colour, String consequence) throws IOException, RefusedException {
         for (Properties report : running().getOrDefault(colour, List.of())) {
             String jobs = report.getProperty("finishing.jobs", "");
             String node = report.getProperty("node");
             if (!jobs.isEmpty()) {
                 String why = colour + " still finishes a run of " + jobs + " on " + node;
                 if (environment.nanoTime() - deadlineNanos >= 0) {
-                    throw new RefusedException(why + " after " + LONGEST_RUN.toMinutes() + " min, so nothing was"
-                            + " deployed; try again later, or " + CUT_SHORT);
+                    throw new RefusedException(why + " after " + LONGEST_RUN.toMinutes() + " min, so " + consequence
+                            + "; wait for the run, or " + CUT_SHORT);
                 }
-                show(why + "; the deployment waits up to " + LONGEST_RUN.toMinutes() + " min. Or " + CUT_SHORT);
+                show(why + "; the command waits up to " + LONGEST_RUN.toMinutes() + " min. Or " + CUT_SHORT);
                 return true;
             }
         }

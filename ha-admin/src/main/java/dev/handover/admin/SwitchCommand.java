@@ -40,6 +40,8 @@ final class SwitchCommand {
             throw new IllegalArgumentException(variant + " needs --to COLOUR");
         } else if (arguments.has("--instances")) {
             throw new IllegalArgumentException("--instances needs --deploy COMMAND");
+        } else if (arguments.has("--wait-for-jobs")) {
+            throw new IllegalArgumentException("--wait-for-jobs needs --deploy COMMAND");
         }
         kind = switch (variant.isEmpty() ? action : variant) {
             case "--to" -> State.SWITCH;

@@ -10,6 +10,7 @@ import dev.handover.Tier;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.internal.Environment;
 import dev.handover.jobs.Jobs;
+import dev.handover.ops.OpsModel;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.Latch;
 import dev.handover.replication.Simulated;
@@ -269,6 +270,37 @@ class SwitchCommandTest {
                             "'false " + idle + "' ended with 1");
             green.close();
             blue.close();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldSucceedOnlyWhenTheOldColourMayBeStopped(boolean goesBack) throws Exception {
+        try (AdminCluster cluster =
+                new AdminCluster(SimulatedTests.directory()).withStore(List.of("--voters", voters))) {
+            cluster.start("a", "b", "c");
+            Await.until("blue is live", deployed(cluster.node("a"), "blue", () -> true)::isLive);
+            Latch mayEnd = new Latch();
+            beginRun(cluster.node("a"), mayEnd);
+            TestThread<Ran> release = deployment("--wait-for-jobs");
+            deployed(cluster.node("b"), "green", () -> true);
+            TestEnvironment.current().sleep(Duration.ofSeconds(20).toNanos());
+
+            try (OpsModel green = OpsModel.of(cluster.node("b"))) {
+                String problem = "Jobs wait for a run on node a";
+                Await.until(
+                        "green shows the wait",
+                        () -> String.valueOf(green.snapshot().verdict()).contains(problem));
+                if (goesBack) {
+                    assertThat(ask("orders", "--back", "--wait").code()).isZero();
+                }
+                mayEnd.open();
+                Await.until(
+                        "the wait ends",
+                        () -> !String.valueOf(green.snapshot().verdict()).contains(problem));
+            }
+            assertThat(release.get().err()).contains("waiting: blue still finishes a run of billing on a");
+            assertThat(release.get().code()).isEqualTo(goesBack ? 4 : 0);
         }
     }
 

@@ -324,7 +324,7 @@ public final class Job {
                 Throwable place = new TimeoutException("where the run was at its limit");
                 place.setStackTrace(thread == null ? new StackTraceElement[0] : thread.getStackTrace());
                 LOG.warn(
-                        "{}: a run is interrupted, because {}. No instance runs the job until it has returned; restart"
+                        "{}: a run is interrupted, because {}. No instance runs the job until it has returned; kill"
                                 + " this one if it does not",
                         id(),
                         error,

@@ -122,7 +122,7 @@ public final class JobProblems {
                     Words.subject("job", names, "is", "are") + " overdue",
                     "A run has been due for more than ten minutes.",
                     job.running()
-                            ? "Its last run has not ended. Restart that instance, and give the job a time limit."
+                            ? "Its last run has not ended. If it hangs, kill that instance, and give the job a time limit."
                             : "Start an instance that has the job, and read its log.",
                     "Only if a release has removed the job:",
                     seen.admin("job forget " + id));
