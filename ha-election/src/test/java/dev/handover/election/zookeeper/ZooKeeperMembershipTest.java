@@ -78,13 +78,23 @@ class ZooKeeperMembershipTest {
     }
 
     @Test
-    void shouldKeepMembersForOneSessionTimeoutHoweverOftenItReconnects() throws Exception {
+    void shouldKeepMembersForASessionTimeoutAfterItsOwnOutage() throws Exception {
+        loseAMemberInAnOutage(false);
+    }
+
+    @Test
+    @Tag(Tier.EXTENDED)
+    void shouldDropAMemberHoweverOftenItReconnects() throws Exception {
+        loseAMemberInAnOutage(true);
+    }
+
+    private void loseAMemberInAnOutage(boolean keepsReconnecting) throws Exception {
         ZooKeeperConfigurationStore late = open();
         Await.get(late.membership().announce(member("a", 7101)));
         String address = server.connectString();
         try (TcpProxy proxy = new TcpProxy(Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)));
                 var watching = ZooKeeperConfigurationStore.builder(proxy.connectString())
-                        .sessionTimeout(Duration.ofSeconds(4))
+                        .sessionTimeout(Duration.ofSeconds(keepsReconnecting ? 4 : 2))
                         .build()) {
             List<List<Member>> later = new CopyOnWriteArrayList<>();
             watching.membership().watch(later::add);
@@ -103,7 +113,7 @@ class ZooKeeperMembershipTest {
                     Await.get(watching.groups());
                 }
                 boolean isGone = last(later).equals(List.of(member("b", 7102)));
-                if (!isGone) {
+                if (keepsReconnecting && !isGone) {
                     proxy.cut();
                 }
                 return isGone;

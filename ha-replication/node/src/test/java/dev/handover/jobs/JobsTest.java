@@ -297,6 +297,88 @@ class JobsTest {
         assertThat(cluster.node(preferred).leadership("billing").isLeader()).isTrue();
     }
 
+    /** Begins a frequent job whose runs take this long. Returns how they have ended. */
+    private List<String> beginBatches(int seconds) {
+        List<String> ends = new ArrayList<>();
+        schedule("batch", job -> job.fixedDelay(Duration.ofMillis(1)), node -> run -> {
+            try {
+                cluster.sleep(ofSeconds(seconds));
+                ends.add("finished");
+            } catch (InterruptedException e) {
+                ends.add("interrupted");
+            }
+        });
+        cluster.await("a run", () -> !runs.isEmpty());
+        return ends;
+    }
+
+    @Test
+    void shouldDrainAFrequentJobBetweenTwoRuns() throws InterruptedException {
+        start(ofSeconds(10));
+        List<String> ends = beginBatches(20);
+        cluster.node(last()).drain(ofSeconds(25)).join();
+        cluster.sleep(ofSeconds(3));
+        assertThat(ends).containsExactly("finished");
+        assertThat(runs).hasSize(2).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void shouldRecordTheRunOfAFrequentJobOnlyWhileItIsLong() throws InterruptedException {
+        start(ofSeconds(10));
+        beginBatches(10);
+        HaNode other = cluster.node(follower());
+        JobBoard tool = JobBoard.of(other.records(), other.members());
+        for (boolean isShown : List.of(false, true, false)) {
+            cluster.sleep(ofSeconds(4));
+            assertThat(tool.refresh().join().get(0).running()).isEqualTo(isShown);
+            if (isShown) { // the end reaches other instances within a minute, as for any job
+                assertThat(JobBoard.of(other).job("batch").running()).isTrue();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"18,, finished", "22,, interrupted", "5, PT3S, interrupted", "25, PT30S, finished"})
+    void shouldGiveARunItsGracePeriodAtAStop(int seconds, Duration drainTimeout, String end) {
+        cluster = InMemoryCluster.simulate(1, 1, () -> command -> new byte[0], node -> {
+            if (drainTimeout != null) {
+                node.drainTimeout(drainTimeout);
+            }
+        });
+        List<String> ends = beginBatches(seconds);
+        cluster.stop(last());
+        assertThat(ends).containsExactly(end);
+    }
+
+    @Test
+    void shouldMoveOtherGroupsForGoodWhileAStopWaitsForARun() throws InterruptedException {
+        start(ofSeconds(10));
+        List<String> polls = new ArrayList<>();
+        cluster.nodes().forEach(node -> Jobs.recurring(cluster.node(node), "poll")
+                .fixedDelay(ofSeconds(1))
+                .execute(run -> polls.add(node)));
+        cluster.sleep(ofSeconds(10));
+        List<String> names = List.copyOf(cluster.nodes());
+        HaNode preferred = cluster.node(names.get(0));
+        Jobs.recurring(preferred, "batch").fixedDelay(ofSeconds(1)).execute(run -> {
+            runs.add("begins");
+            cluster.sleep(ofSeconds(18));
+            runs.add("ends");
+        });
+        cluster.await("a run", () -> !runs.isEmpty());
+
+        preferred.events().execute(preferred::close); // does not block there
+        cluster.sleep(ofSeconds(3));
+        assertThat(polls).endsWith(names.get(1));
+        assertThat(cluster.leader()).isEqualTo(names.get(1));
+        cluster.stop(names.get(1));
+        cluster.sleep(ofSeconds(3));
+        assertThat(polls).endsWith(names.get(2));
+        assertThat(runs).containsExactly("begins");
+        preferred.awaitClosed();
+        assertThat(runs).containsExactly("begins", "ends");
+    }
+
     @Test
     void shouldNotLeaveTheFavouredColour() throws InterruptedException {
         start(ofSeconds(10));

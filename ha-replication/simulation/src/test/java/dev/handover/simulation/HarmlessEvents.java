@@ -17,15 +17,19 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Whatever happens beside a healthy instance, its work is left alone. The events come one at a time: releases of equal
- * versions, other instances that join, stop or die, and pauses and outages that the manual promises to outlast.
+ * versions and their roll-backs, other instances that join, stop or die, the stop of a job's own instance, and pauses
+ * and outages that the manual promises to outlast.
  */
 final class HarmlessEvents {
     private static final Duration LONGEST_RUN = Duration.ofMinutes(3);
 
     private enum Event {
         RELEASE,
+        ROLL_BACK,
         JOIN,
         STOP,
+        OWN_STOP,
+        STALLS,
         KILL,
         PAUSE,
         OUTAGE
@@ -82,6 +86,9 @@ final class HarmlessEvents {
     private void happen(Event event) {
         switch (event) {
             case RELEASE -> release();
+            case ROLL_BACK -> rollBack();
+            case OWN_STOP -> stopWorker();
+            case STALLS -> stall();
             case JOIN -> fleet.start(live);
             case STOP -> fleet.stop(bystander());
             case KILL -> fleet.kill(bystander());
@@ -109,6 +116,52 @@ final class HarmlessEvents {
         return fleet.of(idle()).stream().filter(Pod::isBystander).findFirst().orElseThrow();
     }
 
+    private Run awaitRun(String job) {
+        fleet.await(LONGEST_RUN, job + " runs", () -> fleet.running.stream()
+                .anyMatch(run -> run.job().equals(job)));
+        return fleet.running.stream()
+                .filter(run -> run.job().equals(job))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void stopWorker() {
+        fleet.start(live);
+        fleet.stop(awaitRun("batch").pod());
+    }
+
+    private void stall() {
+        for (int round = 0; round < 3; round++) {
+            long since = fleet.simulator.nowNanos();
+            fleet.database.freeze();
+            pass(4100, 5000);
+            fleet.database.thaw();
+            pass(5000, 6000);
+            assertThat(fleet.begun).anyMatch(run -> run.job().equals("poll") && run.begunNanos() > since);
+        }
+    }
+
+    /** A new version is deployed first, because a switch to the previous one would be going back. */
+    private void rollBack() {
+        List<Pod> replaced = fleet.of(idle());
+        fleet.deployed = idle();
+        fleet.start(idle());
+        replaced.forEach(fleet::stop);
+        List<Pod> tried = fleet.of(idle());
+        BlueGreen service = awaitRun("batch").pod().service;
+        CompletableFuture<SwitchResult> switched = service.switchTo(service.plan(idle()));
+        fleet.await(
+                Duration.ofSeconds(20), "the bake time", () -> service.status().step() == SwitchStep.BAKE);
+        pass(6000, 9000); // the move to the favoured colour is due
+        tried.forEach(pod -> pod.isRejected = true);
+        service.abort("it fails");
+        fleet.await(Duration.ofSeconds(45), "the roll-back", switched::isDone);
+        assertThat(service.status().step()).isEqualTo(SwitchStep.ROLLED_BACK);
+        fleet.await(LONGEST_RUN, "the rejected runs end", () -> fleet.running.stream()
+                .noneMatch(run -> run.pod().isRejected));
+        tried.forEach(pod -> pod.isRejected = false);
+    }
+
     private void release() {
         while (fleet.of(idle()).size() < 2) {
             fleet.start(idle());
@@ -132,12 +185,26 @@ final class HarmlessEvents {
                 assertThat(switched.join().reason()).doesNotContain("drained").contains("a run of ");
             }
         }
+        awaitOldColour(old, liveNanos);
+    }
+
+    /** The receipts go on beside the letters, whose election they share. No other run begins. */
+    private void awaitOldColour(String old, long liveNanos) {
+        while (fleet.running.stream()
+                .anyMatch(run -> run.job().equals("letters") && run.pod().colour.equals(old))) {
+            long since = fleet.simulator.nowNanos();
+            fleet.await(Duration.ofSeconds(10), "the next receipts", () -> fleet.running.stream()
+                    .anyMatch(run -> run.job().equals("receipts") && run.begunNanos() > since));
+        }
         fleet.await(LONGEST_RUN, old + " has finished", () -> fleet.running.stream()
                 .noneMatch(run -> run.pod().colour.equals(old)));
+        long idleNanos = fleet.simulator.nowNanos();
         pass(2000, 3000);
         assertThat(fleet.begun)
                 .as("runs that %s has begun after the switch", old)
-                .noneMatch(run -> run.pod().colour.equals(old) && run.begunNanos() > liveNanos);
+                .noneMatch(run -> run.pod().colour.equals(old)
+                        && run.begunNanos()
+                                > (List.of("letters", "receipts").contains(run.job()) ? idleNanos : liveNanos));
     }
 
     private void awaitWorkOfLiveColour() {

@@ -3,6 +3,14 @@ package dev.handover.simulation;
 import dev.handover.NodeId;
 import dev.handover.Role;
 import dev.handover.jobs.Jobs;
+import dev.handover.jobs.internal.Interval;
+import dev.handover.jobs.internal.Job;
+import dev.handover.jobs.internal.JobEngine;
+import dev.handover.jobs.internal.JobLeadership;
+import dev.handover.jobs.internal.JobPlan;
+import dev.handover.jobs.internal.JobRunner;
+import dev.handover.jobs.internal.NodeJobs;
+import dev.handover.jobs.internal.TaskCall;
 import dev.handover.leadership.Leadership;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.storage.StorageOptions;
@@ -21,17 +29,22 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
  * Instances of two colours with default settings, whose jobs run for minutes. It fails the simulation if a run is
- * interrupted, overlaps or is repeated, or if a task is disturbed on the live colour.
+ * interrupted, overlaps or is repeated, or if a task is disturbed on the live colour. Only a roll-back of its own
+ * version may interrupt a run, or a stop of its own instance after the grace period.
  */
 final class WorkingFleet implements AutoCloseable {
     static final int PARTITIONS = 2;
-    static final List<String> JOBS = List.of("letters", "billing", "poll", "parcels-0", "parcels-1");
+    static final List<String> JOBS =
+            List.of("letters", "billing", "poll", "batch", "receipts", "parcels-0", "parcels-1");
     static final String TASK = "feed";
+    private static final Duration GRACE = Duration.ofSeconds(20);
     private static final String VOTERS = "w1=w1:7101,w2=w2:7101,w3=w3:7101";
 
     record Run(String job, Pod pod, Instant due, long begunNanos) {}
@@ -44,6 +57,9 @@ final class WorkingFleet implements AutoCloseable {
     final List<Pod> pods = new ArrayList<>();
     final List<Run> begun = new ArrayList<>();
     final List<Run> running = new ArrayList<>();
+    /** The colour that has the second version; null if none has. */
+    String deployed;
+
     /** The last step of the task. */
     Run lastStep;
 
@@ -90,6 +106,11 @@ final class WorkingFleet implements AutoCloseable {
         final SimulatedProcess process;
         HaNode node;
         BlueGreen service;
+        /** Whether its version is being rolled back, which interrupts its runs. */
+        boolean isRejected;
+
+        private long stopNanos;
+        private JobEngine.Scheduled receipts;
 
         private Pod(String colour) {
             this.colour = colour;
@@ -102,7 +123,7 @@ final class WorkingFleet implements AutoCloseable {
             node = startNode(name, process);
             BlueGreen release = BlueGreen.builder(node, "shop")
                     .colour(colour)
-                    .version("1.0")
+                    .version(colour.equals(deployed) ? "2.0" : "1.0")
                     .plans(to -> SwitchPlan.to(to).withBakeTime(Duration.ofSeconds(10)))
                     .tick(Duration.ofMillis(250))
                     .start();
@@ -115,6 +136,8 @@ final class WorkingFleet implements AutoCloseable {
                     100,
                     true);
             schedule(Jobs.recurring(node, "poll").fixedDelay(Duration.ofMillis(100)), "poll", 3, true);
+            schedule(Jobs.recurring(node, "batch").fixedDelay(Duration.ofSeconds(1)), "batch", 60, false);
+            scheduleReceipts();
             Partitions parcels = Partitions.builder(node, "parcels", PARTITIONS)
                     .withoutState()
                     .start();
@@ -127,28 +150,60 @@ final class WorkingFleet implements AutoCloseable {
             service = release;
         }
 
-        private void schedule(Jobs.Builder job, String name, int longestSeconds, boolean ignoresInterrupts) {
-            job.execute(tick -> {
-                Run run = new Run(name, this, tick.due().toInstant(), simulator.nowNanos());
-                transcript.note("begins " + run);
-                check(running.stream().noneMatch(other -> other.job.equals(name)), run + " overlaps: " + running);
-                check(
-                        begun.stream().noneMatch(other -> other.job.equals(name) && other.due.equals(run.due)),
-                        run + " is repeated");
-                begun.add(run);
-                running.add(run);
-                long nanos = Duration.ofSeconds(longestSeconds).toNanos();
-                boolean wasInterrupted = work(random.nextLong(nanos / 2, nanos), ignoresInterrupts);
-                running.remove(run);
-                check(!wasInterrupted, run + " was interrupted");
-                check(tick.leading().isValid(), run + " is no longer valid at its end");
-            });
+        /** Adds a second job to the election of the letters, as Spring does for two methods with one name. */
+        private void scheduleReceipts() {
+            JobLeadership name = JobLeadership.of("letters", node.leadership("letters"), node);
+            JobEngine engine = NodeJobs.of(node).engine();
+            engine.add(name);
+            Job job = new Job("receipts", name, true, null);
+            var threads = process.newPool("receipts", 2, Duration.ofSeconds(5));
+            JobRunner runner = new JobRunner(
+                    tick -> new TaskCall(job, tick, (nanos, failed) -> {})
+                            .make((same, leading) -> run("receipts", tick.due(), leading, 2, false), null),
+                    (nanos, check) -> {
+                        CompletableFuture<Boolean> alarm = new CompletableFuture<>();
+                        alarm.thenRunAsync(check, threads);
+                        process.timers().completeOnTimeout(alarm, true, nanos, TimeUnit.NANOSECONDS);
+                        return () -> alarm.cancel(false);
+                    },
+                    node.records(),
+                    process.nanoTime(),
+                    () -> {});
+            Interval interval = new Interval(Duration.ofSeconds(1), Duration.ZERO, false);
+            receipts = engine.schedule(job, new JobPlan("receipts", "receipts", interval, null), runner);
         }
 
+        private void schedule(Jobs.Builder job, String name, int longestSeconds, boolean ignoresInterrupts) {
+            job.execute(tick -> run(name, tick.due().toInstant(), tick.leading(), longestSeconds, ignoresInterrupts));
+        }
+
+        private void run(
+                String name, Instant due, Leadership.Leading leading, int longestSeconds, boolean ignoresInterrupts) {
+            Run run = new Run(name, this, due, simulator.nowNanos());
+            transcript.note("begins " + run);
+            check(running.stream().noneMatch(other -> other.job.equals(name)), run + " overlaps: " + running);
+            check(
+                    begun.stream().noneMatch(other -> other.job.equals(name) && other.due.equals(run.due)),
+                    run + " is repeated");
+            begun.add(run);
+            running.add(run);
+            long nanos = Duration.ofSeconds(longestSeconds).toNanos();
+            boolean wasInterrupted = work(random.nextLong(nanos / 2, nanos), ignoresInterrupts);
+            running.remove(run);
+            boolean isStopping = !pods.contains(this);
+            boolean mayBeCut = isRejected || (isStopping && simulator.nowNanos() - stopNanos >= GRACE.toNanos());
+            check(!wasInterrupted || mayBeCut, run + " was interrupted");
+            check(isRejected || isStopping || leading.isValid(), run + " is no longer valid at its end");
+            if (wasInterrupted && name.equals("billing")) {
+                begun.remove(run); // its catch-up repeats it
+            }
+        }
+
+        /** A run that ignored the interrupt of a stop could overlap with the next one, as the manual says. */
         private boolean work(long nanos, boolean ignoresInterrupts) {
             long end = process.nanoTime() + nanos;
             boolean wasInterrupted = false;
-            while (process.nanoTime() < end && (ignoresInterrupts || !wasInterrupted)) {
+            while (process.nanoTime() < end && ((ignoresInterrupts && pods.contains(this)) || !wasInterrupted)) {
                 process.park(end - process.nanoTime());
                 wasInterrupted |= Thread.interrupted();
             }
@@ -162,7 +217,7 @@ final class WorkingFleet implements AutoCloseable {
                     process.sleep(Duration.ofMillis(500).toNanos());
                 }
             } finally {
-                check(!release.isLive(), "the task has ended on " + this + ", which is live");
+                check(!release.isLive() || !pods.contains(this), "the task has ended on " + this + ", which is live");
             }
         }
 
@@ -199,7 +254,8 @@ final class WorkingFleet implements AutoCloseable {
         pods.remove(pod);
         pod.process
                 .newThread("shutdown-hook", () -> {
-                    pod.service.close();
+                    pod.stopNanos = simulator.nowNanos();
+                    pod.receipts.end(JobEngine.End.STOPPED);
                     pod.node.close();
                     pod.process.kill();
                 })

@@ -30,6 +30,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -252,6 +253,47 @@ class JobLifecycleTest {
 
         job.get();
         assertThat(events.seen).containsExactly("cleaned", "begins", "export has moved: false");
+    }
+
+    static class Letters {
+        @Autowired
+        Events events;
+
+        @Autowired
+        Export export;
+
+        @LeaderOnly("letters")
+        @Scheduled(fixedDelay = 1000)
+        public void send() throws Exception {
+            export.run(() -> {
+                events.seen.add("begins");
+                Await.until("the stop has ended the task", () -> events.seen.contains("task ends"));
+                Thread.sleep(2500); // longer than a method without a schedule may take by itself
+                return events.seen.add("sent");
+            });
+        }
+    }
+
+    @Test
+    void shouldEndTasksAtOnceAndEndlessCallsAfterAScheduledRun() throws Exception {
+        var context = start("a", "", Scheduling.class, Export.class, Letters.class);
+        CountDownLatch waiting = new CountDownLatch(2);
+        Function<String, Boolean> endless = name -> {
+            waiting.countDown();
+            assertThat(catchThrowable(new CountDownLatch(1)::await)).isInstanceOf(InterruptedException.class);
+            return events.seen.add(name + " ends");
+        };
+        context.getBean(HaNode.class).leadership("feed").runWhileLeading(leading -> assertThat(endless.apply("task"))
+                .isTrue());
+        inBackground(() -> context.getBean(Export.class).run(() -> endless.apply("call")));
+        waiting.await();
+        Await.until("a run", () -> events.seen.contains("begins"));
+
+        long begunNanos = System.nanoTime();
+        instances.stop("a");
+
+        assertThat(events.seen).containsExactly("begins", "task ends", "sent", "call ends");
+        assertThat(System.nanoTime() - begunNanos).isLessThan(TimeUnit.SECONDS.toNanos(20));
     }
 
     @Test

@@ -89,7 +89,7 @@ class FinishingRunsTest {
     void shouldLeaveTheRunAloneIfTheReleaseIsTakenBack() throws Exception {
         start(10);
         switchToGreen();
-
+        pass(40); // the move to the favoured colour is due
         Await.get(service.instances.get("b1").blueGreen.rollBack());
         pass(15);
         blueMayEnd = true;

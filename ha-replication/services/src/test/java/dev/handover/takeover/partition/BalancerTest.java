@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,13 +24,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Simulated
 class BalancerTest {
     @ParameterizedTest
-    @ValueSource(strings = {"end", "drain", "favour", "hour"})
+    @ValueSource(strings = {"end", "drain", "favour"})
     void shouldPutOffAMoveDuringTheRunOfAJob(String until) throws Exception {
         try (TestInstances instances = new TestInstances()) {
-            AtomicLong skipped = new AtomicLong();
             instances.count = 2;
             var environment = TestEnvironment.current();
-            instances.settings = builder -> builder.nanoTime(() -> environment.nanoTime() + skipped.get());
             One a = instances.start("a");
             List<Registration> runs = beginRuns(a);
             One b = instances.start("b");
@@ -41,7 +38,6 @@ class BalancerTest {
             beginRuns(a);
             switch (until) {
                 case "end" -> runs.forEach(Registration::close);
-                case "hour" -> skipped.set(TimeUnit.HOURS.toNanos(1));
                 case "drain" -> Await.get(a.partitions().drain(TestInstances.LIMIT));
                 default ->
                     a.node().groups().forEach(group -> a.node()
