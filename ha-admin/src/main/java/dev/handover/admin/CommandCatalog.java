@@ -324,9 +324,7 @@ final class CommandCatalog {
                                             "N",
                                             "the number of ready instances that --deploy demands; default: it waits up"
                                                     + " to 10 min for as many as the live colour has"),
-                                    flag(
-                                            "--wait-for-jobs",
-                                            "lets --deploy wait up to 60 min until the old colour has finished its runs"),
+                                    flag("--wait-for-jobs", "lets --deploy wait up to 1 h for the old colour's runs"),
                                     of("--to", "COLOUR", "begins a switch to this colour"),
                                     flag(
                                             "--new",

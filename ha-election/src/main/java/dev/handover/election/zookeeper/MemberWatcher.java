@@ -113,17 +113,13 @@ final class MemberWatcher implements Watcher, Registration {
     }
 
     private List<Member> withReturning(List<Member> found) {
-        List<Member> before = told;
+        List<Member> before = told == null ? List.of() : told;
         long present = session.connections();
-        if (before != null && connection != present) {
+        if (told != null && connection != present) {
             returnNanos = System.nanoTime() + session.sessionTimeout().toNanos();
             session.later(session.sessionTimeout().toMillis(), this::read);
         }
         connection = present;
-        if (before == null || System.nanoTime() - returnNanos >= 0) {
-            awaitedNanos.clear();
-            return found;
-        }
         Map<NodeId, Member> all = new TreeMap<>();
         before.forEach(member -> all.put(member.node(), member));
         all.keySet()

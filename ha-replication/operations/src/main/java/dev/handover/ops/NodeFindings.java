@@ -50,12 +50,9 @@ final class NodeFindings {
 
     private void finishing(ReleaseView.Running instance) {
         if (!instance.finishing().isEmpty()) {
-            add(
-                    OpsLevel.WARN,
-                    "Jobs wait for a run on node " + instance.node(),
-                    "Colour " + instance.colour() + " is not live, and still runs "
-                            + String.join(", ", instance.finishing()),
-                    "Keep that instance until the run has ended. If it hangs, take a thread dump, and kill the instance.");
+            String detail = instance.colour() + " is not live, and still runs " + instance.finishing();
+            String remedy = "Keep that instance until the run has ended. If it hangs, take a thread dump, and kill it.";
+            add(OpsLevel.WARN, "Jobs wait for a run on node " + instance.node(), "Colour " + detail, remedy);
         }
     }
 

@@ -274,7 +274,7 @@ final class JobCluster implements AutoCloseable {
             process.shiftWallClock(clockError);
             process.failForAssertionsInCallbacks();
             candidacy = Candidacy.of(hasScheduler, false);
-            leadership = new JobLeadership("jobs", this, name, () -> leader != null && leader != this, process);
+            leadership = new JobLeadership("jobs", this, name, () -> leader != null && leader != this, process, null);
             store = connect();
             engine = JobEngine.start(process, this, store);
             engine.add(leadership);
@@ -290,7 +290,7 @@ final class JobCluster implements AutoCloseable {
 
         private JobLeadership join(Method method) {
             JobLeadership own = new JobLeadership(
-                    method.name(), new Seat(this, method), name, () -> leaderOf(method) != null, process);
+                    method.name(), new Seat(this, method), name, () -> leaderOf(method) != null, process, null);
             engine.add(own);
             return own;
         }

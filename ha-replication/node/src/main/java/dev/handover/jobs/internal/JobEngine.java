@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -128,12 +127,8 @@ public final class JobEngine implements Registration {
                 : "";
     }
 
-    <T> CompletableFuture<T> afterRuns(String group, Duration notice, Supplier<CompletableFuture<T>> transfer) {
-        Resignation election;
-        synchronized (this) {
-            election = elections.get(group);
-        }
-        return election == null ? transfer.get() : election.afterRuns(notice, transfer);
+    synchronized @Nullable Resignation electionOf(String group) {
+        return elections.get(group);
     }
 
     /** Notes that the application has a job which this instance leaves to others. */

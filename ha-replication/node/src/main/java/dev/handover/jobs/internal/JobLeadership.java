@@ -88,13 +88,9 @@ public final class JobLeadership {
     /**
      * @param self the name by which followers know this instance; empty if it is unknown
      * @param followsLeader whether another instance leads, and is not known to be gone
+     * @param node null if no node knows these runs
      */
     public JobLeadership(
-            String name, LeadershipSource source, String self, BooleanSupplier followsLeader, Environment environment) {
-        this(name, source, self, followsLeader, environment, null);
-    }
-
-    private JobLeadership(
             String name,
             LeadershipSource source,
             String self,

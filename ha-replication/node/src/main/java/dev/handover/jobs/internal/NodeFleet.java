@@ -11,7 +11,6 @@ import dev.handover.leadership.LeadershipSource;
 import dev.handover.replication.GroupLeadership;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
-import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.NodeColours;
 import dev.handover.replication.internal.NodeEnvironments;
 import dev.handover.replication.internal.settings.LeaderRanks;
@@ -49,14 +48,6 @@ final class NodeFleet implements JobFleet {
                 .anyMatch(joined -> joined.value().equals(group));
     }
 
-    static boolean hasState(HaNode node, LeadershipSource source) {
-        return source instanceof GroupLeadership group
-                && !(node.stateMachine(group.log().group())
-                                .map(StateMachine::unwrap)
-                                .orElse(null)
-                        instanceof NoStateMachine);
-    }
-
     @Override
     public String self() {
         return node.id().value();
@@ -90,7 +81,10 @@ final class NodeFleet implements JobFleet {
 
     @Override
     public @Nullable String whyFixed(LeadershipSource source) {
-        return hasState(node, source)
+        return source instanceof GroupLeadership group
+                        && node.stateMachine(group.log().group())
+                                .filter(one -> one.unwrap() instanceof NoStateMachine)
+                                .isEmpty()
                 ? "it follows the leader of a state machine. With a name of its own, the job could move"
                 : null;
     }

@@ -154,7 +154,9 @@ public final class NodeJobs implements JobPort.Attachment {
 
     @Override
     public <T> CompletableFuture<T> afterRuns(GroupId group, Supplier<CompletableFuture<T>> transfer) {
-        return engine.afterRuns(group.value(), Collections.min(List.of(port.drainTimeout(), LONGEST_NOTICE)), transfer);
+        Resignation election = engine.electionOf(group.value());
+        Duration notice = Collections.min(List.of(port.drainTimeout(), LONGEST_NOTICE));
+        return election == null ? transfer.get() : election.afterRuns(notice, transfer);
     }
 
     @Override

@@ -114,9 +114,8 @@ final class GroupRestart {
         state = now;
         noticeWait = waits.read(replica.group(), now);
         long nanos = environment.nanoTime();
-        contact.answered(
-                nanos,
-                now != null && now.group().notice() != null && presentWait().leftNanos(waitNanos(now), nanos) <= 0);
+        boolean isOver = now != null && presentWait().leftNanos(waitNanos(now), nanos) <= 0;
+        contact.answered(nanos, isOver && presentWait().hasNotice());
         if (now != null && (before == null || !now.isSameWait(before))) {
             hasLoadedArchive = false;
             isUnmarked = false;

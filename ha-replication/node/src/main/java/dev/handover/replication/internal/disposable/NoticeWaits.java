@@ -57,7 +57,7 @@ final class NoticeWaits {
             return Math.max(waitNanos - inheritedNanos, Math.min(waitNanos, LEAST_OWN_NANOS)) - (nanos - learnedNanos);
         }
 
-        private boolean hasNotice() {
+        boolean hasNotice() {
             return state != null && state.group().notice() != null;
         }
 

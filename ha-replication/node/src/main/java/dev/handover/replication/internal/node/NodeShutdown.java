@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -61,9 +62,7 @@ public final class NodeShutdown {
                 node.options().timeouts().jobGrace(),
                 node.options().attributes().getOrDefault(MemberAttributes.VERSION, ""),
                 (group, avoids) -> node.membership().avoid(group, avoids),
-                groups -> stopJobs(node.replicas().stream()
-                        .filter(replica -> groups.test(replica.group()))
-                        .toList()),
+                groups -> stopJobs(node.replicas(), groups),
                 new LingeringRuns(
                         environment,
                         node.self(),
@@ -116,7 +115,7 @@ public final class NodeShutdown {
     private void stopAll(Collection<Replica> leaving, Runnable afterJobs) {
         List<CompletableFuture<Void>> deliveries =
                 leaving.stream().map(this::finishDelivery).toList();
-        CompletableFuture<?> runs = stopJobs(leaving);
+        CompletableFuture<?> runs = stopJobs(leaving, any -> true);
         endTasks(leaving, Long.MAX_VALUE);
         environment.join(runs);
         deliveries.forEach(environment::join);
@@ -135,19 +134,22 @@ public final class NodeShutdown {
     }
 
     /** Ends the jobs. While a run finishes, each other group moves when it is idle, except for shared state. */
-    private CompletableFuture<?> stopJobs(Collection<Replica> leaving) {
+    private CompletableFuture<?> stopJobs(Collection<Replica> replicas, Predicate<GroupId> groups) {
         boolean hasRun = node.colours().allRuns().stream().anyMatch(runs -> runs.has(Calls.SCHEDULED));
-        for (Replica replica : leaving) {
-            if (hasRun && replica.hosted() == null) {
-                CompletableFuture.allOf(
-                                finishDelivery(replica),
-                                endTasksSoon(replica, Long.MAX_VALUE),
-                                jobs.stop(replica.group()))
-                        .thenRun(() -> giveAway(replica));
+        for (Replica replica : replicas) {
+            if (hasRun && groups.test(replica.group()) && replica.hosted() == null) {
+                endWork(replica, Duration.ofDays(1)).thenRun(() -> giveAway(replica)); // each part has a shorter limit
             }
         }
-        return CompletableFuture.allOf(
-                leaving.stream().map(replica -> jobs.stop(replica.group())).toArray(CompletableFuture[]::new));
+        Stream<GroupId> leaving = replicas.stream().map(Replica::group).filter(groups);
+        return CompletableFuture.allOf(leaving.map(jobs::stop).toArray(CompletableFuture[]::new));
+    }
+
+    /** Ends the deliveries, tasks and jobs of a replica. Completes when they have ended, or after this time. */
+    private CompletableFuture<Void> endWork(Replica replica, Duration timeout) {
+        CompletableFuture<?> runs = jobs.stop(replica.group()).copy();
+        environment.timers().completeOnTimeout(runs, null, timeout.toNanos(), TimeUnit.NANOSECONDS);
+        return CompletableFuture.allOf(finishDelivery(replica), endTasksSoon(replica, timeout), runs);
     }
 
     /** No job comes back here. A state machine may, because the run can need it after all other nodes have stopped. */
@@ -192,7 +194,7 @@ public final class NodeShutdown {
     }
 
     /** Does the same for one replica without blocking. */
-    private CompletableFuture<Void> endTasksSoon(Replica replica, long atMostNanos) {
+    private CompletableFuture<Void> endTasksSoon(Replica replica, Duration timeout) {
         LeaderWork work = replica.shutdown().leaderWork();
         if (!work.hasTasks()) {
             work.endTasks();
@@ -200,7 +202,7 @@ public final class NodeShutdown {
         }
         work.closedByThisThread();
         return CompletableFuture.runAsync(
-                () -> endTasks(List.of(replica), atMostNanos),
+                () -> endTasks(List.of(replica), timeout.toNanos()),
                 task -> ClosingThread.run(environment, threadName(), false, task));
     }
 
@@ -291,13 +293,7 @@ public final class NodeShutdown {
             }
             CompletableFuture<Void> done = new CompletableFuture<>();
             Runnable prepare = () -> replica.shutdown().prepareStop(done, timeout.toNanos());
-            CompletableFuture<?> runs = environment
-                    .timers()
-                    .completeOnTimeout(
-                            jobs.stop(replica.group()).copy(), null, timeout.toNanos(), TimeUnit.NANOSECONDS);
-            CompletableFuture<Void> idle =
-                    CompletableFuture.allOf(finishDelivery(replica), endTasksSoon(replica, timeout.toNanos()), runs);
-            all.add(idle.thenCompose(finished -> {
+            all.add(endWork(replica, timeout).thenCompose(finished -> {
                 if (!node.loop().tryRun(prepare)) {
                     done.complete(null); // the node is closed
                 }

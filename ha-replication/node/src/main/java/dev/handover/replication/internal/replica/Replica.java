@@ -28,6 +28,7 @@ import dev.handover.replication.internal.status.StatusListeners;
 import dev.handover.replication.internal.store.ConfigurationStoreClient;
 import dev.handover.replication.internal.threads.Task;
 import dev.handover.replication.internal.transfer.SnapshotExchange;
+import dev.handover.replication.internal.values.ElectionRuns;
 import dev.handover.replication.internal.values.Move;
 import dev.handover.replication.internal.values.Standing;
 import dev.handover.replication.internal.values.StoreProblem;
@@ -140,12 +141,9 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
                 ? Duration.ZERO
                 : node.options().timeouts().jobPatience();
         steps.step(new Event.JobPatience(patience.toNanos()));
-        shutdown = new ReplicaShutdown(
-                this,
-                news,
-                stopping,
-                new LeaderWork(node.environment(), patience, node.colours().runsOf(group)));
-        shutdown.leaderWork().runs().setHasState(guarantees.hasState());
+        ElectionRuns runs = node.colours().runsOf(group);
+        runs.setHasState(guarantees.hasState());
+        shutdown = new ReplicaShutdown(this, news, stopping, new LeaderWork(node.environment(), patience, runs));
         levelRequests = new LevelRequests(this, new LevelOwner());
         driver = new ReplicaDriver(node, this, core, steps, stopping);
         driver.reportOlderNodes();

@@ -59,7 +59,7 @@ public final class ColourClaims {
         private final boolean namesNone;
         private volatile @Nullable RunReports reports;
         private volatile @Nullable String jobsWait = "the live colour is not known yet";
-        private volatile boolean letsRunsFinish;
+        private volatile Move move = Move.REJECTION;
         private volatile String outage = "";
         private volatile boolean standIn;
         private volatile Supplier<@Nullable ReleaseView> view = () -> null;
@@ -88,8 +88,9 @@ public final class ColourClaims {
          * @param whyNothingIsLive empty if the live colour has an instance
          */
         public void publish(@Nullable String whyJobsWait, boolean runsFinish, String whyNothingIsLive) {
-            boolean changes = (jobsWait == null) != (whyJobsWait == null) || letsRunsFinish != runsFinish;
-            letsRunsFinish = runsFinish;
+            Move next = runsFinish ? Move.RELEASE : Move.REJECTION;
+            boolean changes = (jobsWait == null) != (whyJobsWait == null) || move != next;
+            move = next;
             jobsWait = whyJobsWait;
             outage = whyNothingIsLive;
             if (changes) {
@@ -202,10 +203,7 @@ public final class ColourClaims {
 
     private @Nullable Move moveOf(Object election) {
         Claim owner = ownerOf(election);
-        if (owner == null || owner.jobsWait == null) {
-            return null;
-        }
-        return owner.letsRunsFinish ? Move.RELEASE : Move.REJECTION;
+        return owner == null || owner.jobsWait == null ? null : owner.move;
     }
 
     /** Returns whether the election stays on this node only until its runs have ended. */

@@ -66,6 +66,7 @@ public final class ElectionRuns {
             this.job = job;
             this.thread = thread;
             this.interrupt = interrupt;
+            runs.add(this);
         }
 
         public String job() {
@@ -145,9 +146,8 @@ public final class ElectionRuns {
     }
 
     private void dropLapsedWaits() {
-        waits.values()
-                .removeIf(wait -> environment.nanoTime() - wait.lapseNanos > 0
-                        || (wait.move == Move.RELEASE && ofColour.get() == null));
+        Move over = ofColour.get() == null ? Move.RELEASE : null;
+        waits.values().removeIf(wait -> wait.move == over || environment.nanoTime() - wait.lapseNanos > 0);
     }
 
     /**
@@ -160,17 +160,12 @@ public final class ElectionRuns {
      */
     public synchronized @Nullable Run begin(Calls kind, String job, boolean continues, Runnable interrupt) {
         boolean mayBegin = admits(kind) || (continues && (ofColour.get() == null || has(Calls.SCHEDULED)));
-        return mayBegin ? add(new Run(kind, job, Thread.currentThread(), interrupt)) : null;
+        return mayBegin ? new Run(kind, job, Thread.currentThread(), interrupt) : null;
     }
 
     /** Counts work that has no schedule and no thread of its own. */
-    public Run begin(Runnable interrupt) {
-        return add(new Run(Calls.ALL, "", null, interrupt));
-    }
-
-    private synchronized Run add(Run run) {
-        runs.add(run);
-        return run;
+    public synchronized Run begin(Runnable interrupt) {
+        return new Run(Calls.ALL, "", null, interrupt);
     }
 
     public synchronized boolean has(Calls calls) {

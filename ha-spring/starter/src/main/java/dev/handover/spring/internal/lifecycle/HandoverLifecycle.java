@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -203,11 +204,8 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
                 .forEach((group, end) ->
                         steps.add(end.thenCompose(idle -> handOver(all, group::equals, List.of(), closes))));
         Predicate<GroupId> others = group -> !ends.ofGroups().containsKey(group);
-        CompletableFuture<?> allJobs = all.stream()
-                .filter(log -> closes && log.joined() != null)
-                .findFirst()
-                .<CompletableFuture<?>>map(log -> CompletableFuture.allOf(ends.ofAll(), log.stopJobs(others)))
-                .orElse(ends.ofAll());
+        CompletableFuture<?> allJobs =
+                CompletableFuture.allOf(ends.ofAll(), onNode(all, closes, log -> log.stopJobs(others)));
         steps.add(allJobs.thenCompose(idle -> handOver(all, others, candidacies, closes)));
         return CompletableFuture.allOf(steps.toArray(CompletableFuture[]::new));
     }
@@ -220,11 +218,7 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
         List<ManagedLog> led = all.stream()
                 .filter(log -> groups.test(log.group()) && leads(log))
                 .toList();
-        CompletableFuture<?> prepared = all.stream()
-                .filter(log -> closes && log.joined() != null)
-                .findFirst()
-                .map(log -> log.prepareClose(handOverTimeout, groups))
-                .orElse(CompletableFuture.completedFuture(null));
+        CompletableFuture<?> prepared = onNode(all, closes, log -> log.prepareClose(handOverTimeout, groups));
         List<CompletableFuture<?>> handOvers = new ArrayList<>(List.of(prepared));
         for (ManagedLog log : led) {
             if (closes && !log.isSharedState()) { // the node transfers it when its leader tasks have ended
@@ -240,6 +234,13 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
                 CompletableFuture.allOf(handOvers.toArray(CompletableFuture[]::new)),
                 handOverTimeout.toNanos(),
                 TimeUnit.NANOSECONDS);
+    }
+
+    /** Takes a step that cannot be undone, through any log that the node has joined. */
+    private static CompletableFuture<?> onNode(
+            List<ManagedLog> all, boolean closes, Function<ManagedLog, CompletableFuture<?>> step) {
+        var any = all.stream().filter(log -> closes && log.joined() != null).findFirst();
+        return any.map(step).orElse(CompletableFuture.completedFuture(null));
     }
 
     private void afterDelay(Runnable callback) {

@@ -5,14 +5,12 @@ import dev.handover.jobs.internal.JobLeadership;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.replication.GroupLeadership;
 import dev.handover.replication.internal.values.Move;
-import dev.handover.timing.Timers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The leaderships of {@code @LeaderOnly} methods that this application joins and transfers. A stop ends their calls
@@ -55,27 +53,20 @@ public final class RunningJobs {
         suspended = true;
         Map<GroupId, CompletableFuture<?>> ofGroups = new TreeMap<>();
         List<CompletableFuture<?>> ends = new ArrayList<>();
+        List<CompletableFuture<?>> graces = new ArrayList<>();
         CompletableFuture<Boolean> runsEnded = new CompletableFuture<>();
         for (JobLeadership leadership : all) {
             CompletableFuture<?> end = leadership.suspend(grace.ofRuns(), runsEnded, limit);
             ends.add(end);
+            graces.add(leadership.whenIdle(Move.STOP, grace.ofRuns()));
+            graces.add(leadership.whenIdle(Move.TRANSFER, grace.ofOtherCalls()));
             if (leadership.source() instanceof GroupLeadership group) {
                 ofGroups.merge(group.log().group(), end, (one, other) -> CompletableFuture.allOf(one, other));
             }
         }
         // Other calls may be endless. They get more than their own time only while a scheduled run may need them.
-        var notice = Timers.SHARED.completeOnTimeout(
-                new CompletableFuture<>(),
-                true,
-                TimeUnit.NANOSECONDS.convert(grace.ofOtherCalls()),
-                TimeUnit.NANOSECONDS);
-        CompletableFuture.allOf(all.stream()
-                        .map(leadership -> leadership.whenIdle(Move.STOP, grace.ofRuns()))
-                        .toArray(CompletableFuture[]::new))
-                .runAfterBoth(notice, () -> runsEnded.complete(false));
-        return new Ends(
-                ofGroups,
-                CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)).thenRun(() -> notice.cancel(false)));
+        CompletableFuture.allOf(graces.toArray(CompletableFuture[]::new)).thenRun(() -> runsEnded.complete(false));
+        return new Ends(ofGroups, CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)));
     }
 
     /** Completes when the present calls under that leadership have ended, or after this time. A stop waits itself. */
