@@ -66,6 +66,9 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
     /** How many elections have had each outcome in this stop. */
     private final Map<String, Integer> logged = new ConcurrentHashMap<>();
 
+    /** The groups that this instance led when it began to close. Some move before their turn, while a run finishes. */
+    private volatile List<ManagedLog> ledAtClose = List.of();
+
     private volatile boolean ready;
     private volatile boolean running;
 
@@ -198,6 +201,9 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
     /** Transfers each group with jobs as soon as they have ended. What jobs may still use is given up last. */
     private CompletableFuture<Void> handOverAll(RunningJobs.Ends ends, boolean closes) {
         List<ManagedLog> all = logs.get();
+        ledAtClose = all.stream()
+                .filter(log -> closes && leads(log) && !log.isSharedState())
+                .toList();
         List<? extends LeadershipSource> candidacies = elections.stream().toList();
         List<CompletableFuture<?>> steps = new ArrayList<>();
         ends.ofGroups()
@@ -216,7 +222,7 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
             List<? extends LeadershipSource> candidacies,
             boolean closes) {
         List<ManagedLog> led = all.stream()
-                .filter(log -> groups.test(log.group()) && leads(log))
+                .filter(log -> groups.test(log.group()) && (leads(log) || ledAtClose.contains(log)))
                 .toList();
         CompletableFuture<?> prepared = onNode(all, closes, log -> log.prepareClose(handOverTimeout, groups));
         List<CompletableFuture<?>> handOvers = new ArrayList<>(List.of(prepared));
