@@ -153,13 +153,10 @@ public final class NodeJobs implements JobPort.Attachment {
     }
 
     @Override
-    public boolean isRunning(GroupId group, boolean includesFrequent) {
-        return engine.isRunning(group.value(), includesFrequent);
-    }
-
-    @Override
     public <T> CompletableFuture<T> afterRuns(GroupId group, Supplier<CompletableFuture<T>> transfer) {
-        return engine.afterRuns(group.value(), Collections.min(List.of(port.drainTimeout(), LONGEST_NOTICE)), transfer);
+        Resignation election = engine.electionOf(group.value());
+        Duration notice = Collections.min(List.of(port.drainTimeout(), LONGEST_NOTICE));
+        return election == null ? transfer.get() : election.afterRuns(notice, transfer);
     }
 
     @Override
@@ -171,15 +168,7 @@ public final class NodeJobs implements JobPort.Attachment {
         if (name.stopped == null) {
             endSchedule(name);
             Duration limit = Collections.max(List.of(port.drainTimeout(), name.leadership.patience()));
-            name.stopped = name.leadership.suspend(port.drainTimeout(), limit).thenAccept(hasEnded -> {
-                if (!hasEnded) {
-                    LOG.warn(
-                            "{}: a run has not returned within {} of its interrupt, and may overlap with the next"
-                                    + " leader's. Let it end on an interrupt, or raise drainTimeout",
-                            group,
-                            limit);
-                }
-            });
+            name.stopped = name.leadership.suspend(port.grace(), new CompletableFuture<>(), limit);
         }
         return name.stopped;
     }

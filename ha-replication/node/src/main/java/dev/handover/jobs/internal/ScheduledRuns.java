@@ -1,10 +1,11 @@
 package dev.handover.jobs.internal;
 
-import dev.handover.Registration;
 import dev.handover.coordination.RecordStore;
 import dev.handover.internal.Environment;
 import dev.handover.leadership.Leadership;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.values.ElectionRuns;
+import dev.handover.replication.internal.values.Move.Calls;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -35,6 +36,10 @@ final class ScheduledRuns implements DueRuns {
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** From this time on, the run of a frequent job is worth the two writes that the runs of other jobs cost. */
+    private static final long LONG_RUN_SECONDS = 5;
+
     private static final Duration NOTABLE_DELAY = Duration.ofSeconds(10);
 
     private sealed interface State {
@@ -137,8 +142,7 @@ final class ScheduledRuns implements DueRuns {
         return running > 0 && !overlaps();
     }
 
-    /** Takes no lock, because the event loop asks. */
-    boolean isAtWork() {
+    private boolean isAtWork() {
         Tick last = detachedRun;
         return running > 0 || (last != null && last.isAtWork());
     }
@@ -152,7 +156,7 @@ final class ScheduledRuns implements DueRuns {
                 || (state instanceof Waiting waiting
                         && !isOccupied()
                         && waiting.term.isDue()
-                        && leadership.succession().permitsRun(job)
+                        && leadership.permitsRun(job)
                         && (plan.catchUp() == null || !job.isBusy()));
     }
 
@@ -284,10 +288,7 @@ final class ScheduledRuns implements DueRuns {
         if (epoch != state.epoch() || (store != null && store.isOvertaken())) {
             boolean isStored = release().isDone() || !plan.needsRecord();
             // The record of a run that lingers belongs to its instance until that has stored the result.
-            if (!isStored
-                    || isOccupied()
-                    || !isFree.getAsBoolean()
-                    || leadership.succession().lingersElsewhere(job)) {
+            if (!isStored || isOccupied() || !isFree.getAsBoolean() || leadership.lingersElsewhere(job)) {
                 return;
             }
             state = new Reading(epoch, environment.nanoTime());
@@ -302,8 +303,7 @@ final class ScheduledRuns implements DueRuns {
             controls.lead();
         }
         if (state instanceof Claiming claiming
-                && ((controls.isPaused() && !claiming.claim.isRequested())
-                        || !leadership.succession().permitsRun(job))) {
+                && ((controls.isPaused() && !claiming.claim.isRequested()) || !leadership.permitsRun(job))) {
             giveBack();
         } else if (state instanceof Claiming claiming && claiming.term.hasExpired(claiming.claim)) {
             claiming.term.giveUp(claiming.claim.tick().due(), "the configuration store has not recorded it in time");
@@ -336,12 +336,10 @@ final class ScheduledRuns implements DueRuns {
                 return;
             }
         }
-        Registration awaited = leadership.succession().begin(job, false);
-        if (awaited == null) {
+        ElectionRuns.Run counted = leadership.begin(Calls.TICKS, job, false, () -> {});
+        if (counted == null) {
             return;
         }
-        Registration counted =
-                leadership.begin(Thread.currentThread(), () -> {}, () -> stored().thenRun(awaited::close));
         try {
             // A former leader must not claim a run. Without a claim, the job's own confirmation is enough.
             Claiming made = plan.isFrequent() || leading.isValid() ? claim() : null;
@@ -349,7 +347,7 @@ final class ScheduledRuns implements DueRuns {
                 carryOut(made, leading);
             }
         } finally {
-            counted.close();
+            counted.closeAfter(stored());
         }
     }
 
@@ -397,6 +395,11 @@ final class ScheduledRuns implements DueRuns {
                 && (tick.attempt() > 1 || made.term.now().isAfter(tick.due().plus(NOTABLE_DELAY)))) {
             LOG.info("{}: makes up for the run of {}, attempt {}", job.name(), tick.due(), tick.attempt());
         }
+        CompletableFuture<Claiming> lasts = new CompletableFuture<>();
+        if (plan.isFrequent()) {
+            lasts.thenAccept(same -> environment.timers().execute(() -> showLongRun(same)));
+            environment.timers().completeOnTimeout(lasts, made, LONG_RUN_SECONDS, TimeUnit.SECONDS);
+        }
         RunPolicy.Ending ending = RunPolicy.Ending.FAILED;
         try {
             runner.work().accept(tick);
@@ -419,7 +422,17 @@ final class ScheduledRuns implements DueRuns {
                         e);
             }
         } finally {
+            if (tick.outcome() != null) { // otherwise it may go on without this thread
+                lasts.cancel(false);
+            }
             end(made, ending);
+        }
+    }
+
+    private synchronized void showLongRun(Claiming made) {
+        if (made.claim.tick().isAtWork() && made.term == state.term()) {
+            made.term.show(made.claim.tick());
+            made.term.save(true);
         }
     }
 

@@ -113,7 +113,9 @@ final class GroupRestart {
         State before = state;
         state = now;
         noticeWait = waits.read(replica.group(), now);
-        contact.answered(environment.nanoTime());
+        long nanos = environment.nanoTime();
+        boolean isOver = now != null && presentWait().leftNanos(waitNanos(now), nanos) <= 0;
+        contact.answered(nanos, isOver && presentWait().hasNotice());
         if (now != null && (before == null || !now.isSameWait(before))) {
             hasLoadedArchive = false;
             isUnmarked = false;

@@ -9,10 +9,12 @@ import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.replica.LeaderWork;
 import dev.handover.replication.internal.replica.Replica;
+import dev.handover.replication.internal.settings.ReplicaLimits;
 import dev.handover.replication.internal.threads.ClosingThread;
 import dev.handover.replication.internal.values.DependentParts;
 import dev.handover.replication.internal.values.JobPort;
 import dev.handover.replication.internal.values.LingeringRuns;
+import dev.handover.replication.internal.values.Move.Calls;
 import dev.handover.replication.internal.values.SharedResources;
 import dev.handover.replication.protocol.ReplicaLimit;
 import java.time.Duration;
@@ -28,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -56,12 +59,15 @@ public final class NodeShutdown {
         environment = node.environment();
         jobs = new JobPort(
                 node.options().timeouts().drain(),
+                node.options().timeouts().jobGrace(),
                 node.options().attributes().getOrDefault(MemberAttributes.VERSION, ""),
                 (group, avoids) -> node.membership().avoid(group, avoids),
+                groups -> stopJobs(node.replicas(), groups),
                 new LingeringRuns(
                         environment,
                         node.self(),
                         node.options().timeouts().jobPatience(),
+                        node.colours().allRuns(),
                         list -> node.connected()
                                 .forEach(peer -> node.transport().send(peer, list)),
                         peer -> node.peers().hasEnded(peer)));
@@ -109,8 +115,9 @@ public final class NodeShutdown {
     private void stopAll(Collection<Replica> leaving, Runnable afterJobs) {
         List<CompletableFuture<Void>> deliveries =
                 leaving.stream().map(this::finishDelivery).toList();
+        CompletableFuture<?> runs = stopJobs(leaving, any -> true);
         endTasks(leaving, Long.MAX_VALUE);
-        leaving.forEach(replica -> environment.join(jobs.stop(replica.group())));
+        environment.join(runs);
         deliveries.forEach(environment::join);
         afterJobs.run();
         releaseLocks(leaving);
@@ -124,6 +131,35 @@ public final class NodeShutdown {
             inSync.forEach(this::awaitStopped);
             return inSync.stream().map(Replica::group).toList();
         });
+    }
+
+    /** Ends the jobs. While a run finishes, each other group moves when it is idle, except for shared state. */
+    private CompletableFuture<?> stopJobs(Collection<Replica> replicas, Predicate<GroupId> groups) {
+        boolean hasRun = node.colours().allRuns().stream().anyMatch(runs -> runs.has(Calls.SCHEDULED));
+        for (Replica replica : replicas) {
+            if (hasRun && groups.test(replica.group()) && replica.hosted() == null) {
+                endWork(replica, Duration.ofDays(1)).thenRun(() -> giveAway(replica)); // each part has a shorter limit
+            }
+        }
+        Stream<GroupId> leaving = replicas.stream().map(Replica::group).filter(groups);
+        return CompletableFuture.allOf(leaving.map(jobs::stop).toArray(CompletableFuture[]::new));
+    }
+
+    /** Ends the deliveries, tasks and jobs of a replica. Completes when they have ended, or after this time. */
+    private CompletableFuture<Void> endWork(Replica replica, Duration timeout) {
+        CompletableFuture<?> runs = jobs.stop(replica.group()).copy();
+        environment.timers().completeOnTimeout(runs, null, timeout.toNanos(), TimeUnit.NANOSECONDS);
+        return CompletableFuture.allOf(finishDelivery(replica), endTasksSoon(replica, timeout), runs);
+    }
+
+    /** No job comes back here. A state machine may, because the run can need it after all other nodes have stopped. */
+    private void giveAway(Replica replica) {
+        if (!replica.guarantees().hasState()) {
+            node.loop().tryRun(() -> replica.shutdown().prepareStop(new CompletableFuture<>(), 0));
+        } else if (replica.status().role().leads()
+                && !ReplicaLimits.heirs(replica.status()).isEmpty()) {
+            replica.calls().leadershipTransfers().ask(null); // after a failure, the stop tries again
+        }
     }
 
     /** Waits until the holders of shared locks have given them back. Other groups are transferred meanwhile. */
@@ -257,13 +293,7 @@ public final class NodeShutdown {
             }
             CompletableFuture<Void> done = new CompletableFuture<>();
             Runnable prepare = () -> replica.shutdown().prepareStop(done, timeout.toNanos());
-            CompletableFuture<?> runs = environment
-                    .timers()
-                    .completeOnTimeout(
-                            jobs.stop(replica.group()).copy(), null, timeout.toNanos(), TimeUnit.NANOSECONDS);
-            CompletableFuture<Void> idle =
-                    CompletableFuture.allOf(finishDelivery(replica), endTasksSoon(replica, timeout), runs);
-            all.add(idle.thenCompose(finished -> {
+            all.add(endWork(replica, timeout).thenCompose(finished -> {
                 if (!node.loop().tryRun(prepare)) {
                     done.complete(null); // the node is closed
                 }

@@ -97,7 +97,7 @@ public final class ReplicaRanks implements SlownessMonitor.Group {
     @Override
     public boolean isPatient() {
         return !replica.shutdown().leaderWork().lease().patience().isZero()
-                || (!replica.guarantees().hasState() && node.runsJob(group()));
+                || !node.colours().runsOf(group()).awaitedByOthers().isEmpty();
     }
 
     @Override

@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,9 +18,6 @@ public final class JobPort {
         /** Ends the runs of a group for good. A run that calls this first is not awaited. */
         CompletableFuture<?> stop(GroupId group);
 
-        /** Returns whether a scheduled run of the group is at work. Takes no lock. */
-        boolean isRunning(GroupId group, boolean includesFrequent);
-
         /** Ends the present runs of an election, and begins no other one until the transfer has ended. */
         <T> CompletableFuture<T> afterRuns(GroupId group, Supplier<CompletableFuture<T>> transfer);
 
@@ -28,18 +27,30 @@ public final class JobPort {
         void close();
     }
 
+    /** Leaves a third of Kubernetes' 30 s for the rest of a stop. */
+    public static final Duration DEFAULT_GRACE = Duration.ofSeconds(20);
+
     private final Duration drainTimeout;
+    private final Duration grace;
     private final String version;
     private final BiConsumer<GroupId, Boolean> avoidance;
+    private final Function<Predicate<GroupId>, CompletableFuture<?>> stopper;
     private final LingeringRuns lingering;
     private volatile @Nullable Attachment attached;
     private volatile @Nullable Instant storeRestored;
     private volatile boolean closed;
 
     public JobPort(
-            Duration drainTimeout, String version, BiConsumer<GroupId, Boolean> avoidance, LingeringRuns lingering) {
+            Duration drainTimeout,
+            Duration grace,
+            String version,
+            BiConsumer<GroupId, Boolean> avoidance,
+            Function<Predicate<GroupId>, CompletableFuture<?>> stopper,
+            LingeringRuns lingering) {
+        this.stopper = stopper;
         this.lingering = lingering;
         this.drainTimeout = drainTimeout;
+        this.grace = grace;
         this.version = version;
         this.avoidance = avoidance;
     }
@@ -58,6 +69,11 @@ public final class JobPort {
 
     public Duration drainTimeout() {
         return drainTimeout;
+    }
+
+    /** Returns how long a stop lets a scheduled run go on. */
+    public Duration grace() {
+        return grace;
     }
 
     /** Returns the version of the application; empty if the node announces none. */
@@ -84,11 +100,6 @@ public final class JobPort {
         return closed;
     }
 
-    public boolean isRunning(GroupId group, boolean includesFrequent) {
-        Attachment jobs = attached;
-        return jobs != null && jobs.isRunning(group, includesFrequent);
-    }
-
     public <T> CompletableFuture<T> afterRuns(GroupId group, Supplier<CompletableFuture<T>> transfer) {
         Attachment jobs = attached;
         return jobs == null ? transfer.get() : jobs.afterRuns(group, transfer);
@@ -97,6 +108,11 @@ public final class JobPort {
     public CompletableFuture<?> stop(GroupId group) {
         Attachment jobs = attached;
         return jobs == null ? CompletableFuture.completedFuture(null) : jobs.stop(group);
+    }
+
+    /** Ends the jobs of these groups, and meanwhile transfers those that have no run. */
+    public CompletableFuture<?> stopAll(Predicate<GroupId> groups) {
+        return stopper.apply(groups);
     }
 
     public CompletableFuture<?> leave() {

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -54,7 +55,7 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
     private final Duration handOverTimeout;
     private final RunningJobs jobs;
     /** How long a stop waits for jobs before it interrupts them. */
-    private volatile Duration jobNotice;
+    private volatile JobGracePeriod grace = JobGracePeriod.DEFAULT;
 
     private final HandoverProperties properties;
     private final Duration drainTimeout;
@@ -64,6 +65,9 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
 
     /** How many elections have had each outcome in this stop. */
     private final Map<String, Integer> logged = new ConcurrentHashMap<>();
+
+    /** The groups that this instance led when it began to close. Some move before their turn, while a run finishes. */
+    private volatile List<ManagedLog> ledAtClose = List.of();
 
     private volatile boolean ready;
     private volatile boolean running;
@@ -84,7 +88,6 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
         this.jobs = jobs;
         drainTimeout = Objects.requireNonNullElse(properties.drainTimeout(), JobGracePeriod.DEFAULT_DRAIN_TIMEOUT);
         this.properties = properties;
-        jobNotice = drainTimeout;
         stopDelay = properties.stopDelay();
         boolean readyIsTold =
                 context.getBeanProvider(ApplicationArguments.class).getIfAvailable() != null;
@@ -107,7 +110,7 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
     @Override
     public void start() {
         running = true;
-        jobNotice = JobGracePeriod.of(context, properties.drainTimeout());
+        grace = JobGracePeriod.of(context, properties.drainTimeout());
         allowTimeToStop();
         if (ready) {
             join();
@@ -119,7 +122,7 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
      * the web server.
      */
     private void allowTimeToStop() {
-        Duration needed = jobNotice
+        Duration needed = grace.ofRuns()
                 .plus(jobTimeout())
                 .plus(handOverTimeout)
                 .plus(stopDelay)
@@ -181,7 +184,7 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
         logged.clear();
         // After a mere stop, the context may start again.
         boolean closes = context instanceof ConfigurableApplicationContext closing && closing.isClosed();
-        RunningJobs.Ends ends = jobs.suspend(jobNotice, jobTimeout());
+        RunningJobs.Ends ends = jobs.suspend(grace, jobTimeout());
         (ready ? handOverAll(ends, closes) : ends.ofAll()).whenComplete((done, failure) -> {
             if (failure != null) {
                 LOG.warn(
@@ -195,16 +198,21 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
         });
     }
 
-    /** Transfers each group with jobs as soon as they have ended. The others follow last, because jobs may use them. */
+    /** Transfers each group with jobs as soon as they have ended. What jobs may still use is given up last. */
     private CompletableFuture<Void> handOverAll(RunningJobs.Ends ends, boolean closes) {
         List<ManagedLog> all = logs.get();
+        ledAtClose = all.stream()
+                .filter(log -> closes && leads(log) && !log.isSharedState())
+                .toList();
         List<? extends LeadershipSource> candidacies = elections.stream().toList();
         List<CompletableFuture<?>> steps = new ArrayList<>();
         ends.ofGroups()
                 .forEach((group, end) ->
                         steps.add(end.thenCompose(idle -> handOver(all, group::equals, List.of(), closes))));
-        steps.add(ends.ofAll()
-                .thenCompose(idle -> handOver(all, group -> !ends.ofGroups().containsKey(group), candidacies, closes)));
+        Predicate<GroupId> others = group -> !ends.ofGroups().containsKey(group);
+        CompletableFuture<?> allJobs =
+                CompletableFuture.allOf(ends.ofAll(), onNode(all, closes, log -> log.stopJobs(others)));
+        steps.add(allJobs.thenCompose(idle -> handOver(all, others, candidacies, closes)));
         return CompletableFuture.allOf(steps.toArray(CompletableFuture[]::new));
     }
 
@@ -214,13 +222,9 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
             List<? extends LeadershipSource> candidacies,
             boolean closes) {
         List<ManagedLog> led = all.stream()
-                .filter(log -> groups.test(log.group()) && leads(log))
+                .filter(log -> groups.test(log.group()) && (leads(log) || ledAtClose.contains(log)))
                 .toList();
-        CompletableFuture<?> prepared = all.stream()
-                .filter(log -> closes && log.joined() != null)
-                .findFirst()
-                .map(log -> log.prepareClose(handOverTimeout, groups))
-                .orElse(CompletableFuture.completedFuture(null));
+        CompletableFuture<?> prepared = onNode(all, closes, log -> log.prepareClose(handOverTimeout, groups));
         List<CompletableFuture<?>> handOvers = new ArrayList<>(List.of(prepared));
         for (ManagedLog log : led) {
             if (closes && !log.isSharedState()) { // the node transfers it when its leader tasks have ended
@@ -236,6 +240,13 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
                 CompletableFuture.allOf(handOvers.toArray(CompletableFuture[]::new)),
                 handOverTimeout.toNanos(),
                 TimeUnit.NANOSECONDS);
+    }
+
+    /** Takes a step that cannot be undone, through any log that the node has joined. */
+    private static CompletableFuture<?> onNode(
+            List<ManagedLog> all, boolean closes, Function<ManagedLog, CompletableFuture<?>> step) {
+        var any = all.stream().filter(log -> closes && log.joined() != null).findFirst();
+        return any.map(step).orElse(CompletableFuture.completedFuture(null));
     }
 
     private void afterDelay(Runnable callback) {

@@ -3,22 +3,20 @@ package dev.handover.spring.internal.lifecycle;
 import dev.handover.GroupId;
 import dev.handover.jobs.internal.JobLeadership;
 import dev.handover.leadership.LeadershipSource;
-import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupLeadership;
+import dev.handover.replication.internal.values.Move;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
 
 /**
  * The leaderships of {@code @LeaderOnly} methods that this application joins and transfers. A stop ends their calls
  * first, so that they do not overlap with those of the next leader. Any thread.
  */
 public final class RunningJobs {
-    private static final Logger LOG = Loggers.of(RunningJobs.class);
 
     private final Thread starter = Thread.currentThread();
     private final CompletableFuture<Void> joined = new CompletableFuture<>();
@@ -31,7 +29,7 @@ public final class RunningJobs {
     public synchronized void add(JobLeadership leadership) {
         all.add(leadership);
         if (suspended) {
-            leadership.suspend(Duration.ZERO, Duration.ZERO);
+            leadership.suspend(Duration.ZERO, new CompletableFuture<>(), Duration.ZERO);
         }
     }
 
@@ -48,29 +46,26 @@ public final class RunningJobs {
     /**
      * Makes all leaderships invalid until {@link #resume}, and ends their calls.
      *
-     * @param notice how long calls may go on before they are interrupted
+     * @param grace how long calls may go on before they are interrupted
      * @param limit how long to wait for them after that
      */
-    synchronized Ends suspend(Duration notice, Duration limit) {
+    synchronized Ends suspend(JobGracePeriod grace, Duration limit) {
         suspended = true;
         Map<GroupId, CompletableFuture<?>> ofGroups = new TreeMap<>();
         List<CompletableFuture<?>> ends = new ArrayList<>();
+        List<CompletableFuture<?>> graces = new ArrayList<>();
+        CompletableFuture<Boolean> runsEnded = new CompletableFuture<>();
         for (JobLeadership leadership : all) {
-            CompletableFuture<?> end = leadership.suspend(notice, limit).thenAccept(ended -> {
-                if (!ended) {
-                    LOG.warn(
-                            "A @LeaderOnly method of '{}' has not returned within {} of its interrupt, and may overlap"
-                                    + " with the next leader's. Let it end on an interrupt or check Leading.isValid()"
-                                    + " between its steps, or raise handover.drain-timeout",
-                            leadership.name(),
-                            limit);
-                }
-            });
+            CompletableFuture<?> end = leadership.suspend(grace.ofRuns(), runsEnded, limit);
             ends.add(end);
+            graces.add(leadership.whenIdle(Move.STOP, grace.ofRuns()));
+            graces.add(leadership.whenIdle(Move.TRANSFER, grace.ofOtherCalls()));
             if (leadership.source() instanceof GroupLeadership group) {
                 ofGroups.merge(group.log().group(), end, (one, other) -> CompletableFuture.allOf(one, other));
             }
         }
+        // Other calls may be endless. They get more than their own time only while a scheduled run may need them.
+        CompletableFuture.allOf(graces.toArray(CompletableFuture[]::new)).thenRun(() -> runsEnded.complete(false));
         return new Ends(ofGroups, CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)));
     }
 
@@ -78,7 +73,7 @@ public final class RunningJobs {
     public synchronized CompletableFuture<Void> whenIdle(LeadershipSource source, Duration limit) {
         return CompletableFuture.allOf(all.stream()
                 .filter(leadership -> !suspended && leadership.source().equals(source))
-                .map(leadership -> leadership.whenIdle(limit))
+                .map(leadership -> leadership.whenIdle(Move.TRANSFER, limit))
                 .toArray(CompletableFuture[]::new));
     }
 
