@@ -51,16 +51,7 @@ public final class EventLog implements Consumer<HaEvent> {
             String members = "leader " + now.leader() + ", in sync " + now.inSync();
             boolean isNotable = now.leader().node().equals(e.node()) || !isPlanned(now.reason());
             step(e, isNotable, "epoch " + now.epoch() + ": " + members + " (" + now.reason() + ")");
-        } else if (event instanceof HaEvent.TakeOver e) {
-            step(e, belongsToFailover(e), "take-over " + e.step() + " for epoch " + e.epoch() + ": " + e.detail());
-        } else if (!(event instanceof HaEvent.RedundancyChanged || event instanceof HaEvent.Coordination)) {
-            logOccasional(event); // RedundancyLog and StoreMonitor log those two
-        }
-    }
-
-    /** Logs the events that a start need not have. Testing for a type loads its class. */
-    private void logOccasional(HaEvent event) {
-        if (event instanceof HaEvent.Paced e) {
+        } else if (event instanceof HaEvent.Paced e) {
             log(e, Level.WARN, e.explained());
         } else if (event instanceof HaEvent.Stalled e) {
             log(e, e.over() ? Level.INFO : Level.WARN, e.detail());
@@ -70,13 +61,15 @@ public final class EventLog implements Consumer<HaEvent> {
             log(e, Level.WARN, e.explained());
         } else if (event instanceof HaEvent.ReplicasDiffer e) {
             log(e, Level.WARN, e.explained());
+        } else if (event instanceof HaEvent.TakeOver e) {
+            step(e, belongsToFailover(e), "take-over " + e.step() + " for epoch " + e.epoch() + ": " + e.detail());
         } else if (event instanceof HaEvent.Transfer e) {
             boolean failed = e.step().isLast() && e.step() != HaEvent.TransferStep.SERVING;
             String target = e.target() == null ? "" : " to " + e.target();
             step(e, failed, "transfer" + target + " " + e.step() + " in epoch " + e.epoch() + ": " + e.detail());
         } else if (event instanceof HaEvent.ReplicaFaulted e) {
             log(e, Level.WARN, "FAULTED: " + e.reason());
-        } else if (event instanceof HaEvent.StoreRolledBack e) {
+        } else if (event instanceof HaEvent.StoreRolledBack e) { // StoreMonitor logs Coordination events, once per node
             log(e, e.over() ? Level.INFO : Level.WARN, e.explained());
         } else if (event instanceof HaEvent.Storage e) {
             log(e, e.finding().isAlarm() ? Level.WARN : Level.INFO, "disk: " + e.finding() + ": " + e.detail());
