@@ -40,7 +40,7 @@ record Options(
               --windows n,m    calls in flight                                                (1,64,1024)
               --sizes n,m      bytes of a command                                             (256)
               --reads n,m      percentages of linearizable reads among the calls              (0)
-              --warm n         seconds of warm-up for each system, spread over the rows       (18)
+              --warm n         limit of each system's warm-up, in seconds                     (180)
               --rounds n       slices of each system in each row; 0 measures only the kills   (5)
               --seconds n      measured for each system in each row, instead of --rounds
               --slice n        milliseconds of a slice                                        (1000)
@@ -76,7 +76,7 @@ record Options(
     }
 
     private static Schedule schedule(CommandLine line) {
-        Schedule schedule = Schedule.parse(line, 18, 5);
+        Schedule schedule = Schedule.parse(line, 180, 5);
         int seconds = line.number("--seconds", 0, 0, 3600);
         return seconds == 0 ? schedule : schedule.lasting(seconds);
     }

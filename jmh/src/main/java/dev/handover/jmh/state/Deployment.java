@@ -161,12 +161,6 @@ final class Deployment implements Entrant<Work> {
         return work.workload() != Workload.GET_LOCAL || product.hasLocalCopy();
     }
 
-    /** A server needs less, because only its small client runs in a JVM. */
-    @Override
-    public double warmUpFactor() {
-        return product.isEmbedded() ? 1 : 0.25;
-    }
-
     @Override
     public Slice run(Work work, int millis) throws IOException, InterruptedException {
         if (work.workload() == Workload.GET_LOCAL) {

@@ -36,7 +36,7 @@ record StateOptions(
               --instances n    of each system; disks, leases and cp need three            (3)
               --threads n,m    in each instance                                           (1,16)
               --first n        seconds that are measured right after the start            (10)
-              --warm n         seconds of warm-up for each system, spread over the rows   (40)
+              --warm n         limit of each system's warm-up, in seconds                 (180)
               --rounds n       slices of each system in each row                          (3)
               --slice n        milliseconds of a slice                                    (1000)
               --idle n         seconds in which the cost of idle systems is measured      (20)
@@ -66,7 +66,7 @@ record StateOptions(
                         .map(Workload::named)
                         .flatMap(workload -> threads.stream().map(count -> new Work(workload, count)))
                         .toList(),
-                Schedule.parse(line, 40, 3),
+                Schedule.parse(line, 180, 3),
                 line.number("--instances", Place.MEMBERS, 1, 16),
                 line.number("--kills", 3, 0, 1000),
                 line.number("--resident", 400, 0, 1 << 20),

@@ -19,11 +19,6 @@ public interface Entrant<W> extends AutoCloseable {
 
     boolean supports(W work);
 
-    /** Returns which part of the usual warm-up the system needs. */
-    default double warmUpFactor() {
-        return 1;
-    }
-
     /**
      * Does the work, and measures it for the given time. Returns when no call is in flight.
      *

@@ -5,10 +5,13 @@ import dev.handover.jmh.process.CommandLine;
 /**
  * The durations of a comparison.
  *
- * @param warmSeconds unmeasured load of each system, spread over all rows
+ * @param warmSeconds longest warm-up of each system, spread over all rows
  * @param rounds number of measured slices of each system in each row
  */
 public record Schedule(int warmSeconds, int rounds, int sliceMillis) {
+    /** The JIT compilers of all processes of a system rest below this share of a core. */
+    static final int RESTING_PERCENT = 5;
+
     /** Takes the options {@code --warm}, {@code --rounds} and {@code --slice}. */
     public static Schedule parse(CommandLine line, int warmSeconds, int rounds) {
         return new Schedule(
@@ -23,7 +26,8 @@ public record Schedule(int warmSeconds, int rounds, int sliceMillis) {
     }
 
     String text() {
-        return "Each system has " + warmSeconds + " s of warm-up. Then the systems take turns in slices of "
+        return "Each system warms up until its JIT compilers take less than " + RESTING_PERCENT
+                + " % of a core, for at most " + warmSeconds + " s. Then the systems take turns in slices of "
                 + sliceMillis + " ms, in " + rounds + " rounds.";
     }
 }

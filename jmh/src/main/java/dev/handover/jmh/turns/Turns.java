@@ -5,6 +5,7 @@ import dev.handover.jmh.process.ProcessStats;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
@@ -17,8 +18,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class Turns<W, E extends Entrant<W>> implements AutoCloseable {
     public static final String FAILOVER = "leader killed";
 
-    /** Two rounds, because code that was compiled for one row is often compiled again after the other rows. */
-    private static final int WARM_ROUNDS = 2;
+    /** Load of one system in a round of the warm-up, for all rows together. */
+    private static final int WARM_ROUND_MILLIS = 10_000;
+
+    /** These rounds are reported, because every new instance goes through them. */
+    private static final int FIRST_ROUNDS = 3;
 
     private static final long QUIET_MILLIS = 50;
     private static final long QUIET_AFTER_SLICE_MILLIS = 300;
@@ -65,10 +69,10 @@ public final class Turns<W, E extends Entrant<W>> implements AutoCloseable {
 
     /** Warms the systems up, and measures all rows. Each round goes through all rows. */
     public Results measure(List<W> rows, Schedule schedule) throws InterruptedException {
-        if (schedule.warmSeconds() > 0) {
-            warmUp(rows, schedule.warmSeconds() * 1000.0 / WARM_ROUNDS / rows.size());
-        }
         Results results = new Results();
+        if (schedule.warmSeconds() > 0) {
+            warmUp(rows, schedule.warmSeconds() * 1000, results);
+        }
         for (int round = 0; round < schedule.rounds(); round++) {
             for (int row = 0; row < rows.size(); row++) {
                 W work = rows.get(row);
@@ -77,7 +81,12 @@ public final class Turns<W, E extends Entrant<W>> implements AutoCloseable {
                     if (entrant.supports(work)) {
                         attempt(
                                 entrant,
-                                own -> add(results, work.toString(), own, number, measure(own, work, schedule)));
+                                own -> add(
+                                        results,
+                                        work.toString(),
+                                        own,
+                                        number,
+                                        measure(own, work, schedule.sliceMillis())));
                     }
                 }
             }
@@ -115,24 +124,49 @@ public final class Turns<W, E extends Entrant<W>> implements AutoCloseable {
         return order;
     }
 
-    private void warmUp(List<W> rows, double sliceMillis) throws InterruptedException {
-        for (int round = 1; round <= WARM_ROUNDS; round++) {
-            System.err.println("warm-up " + round + " of " + WARM_ROUNDS);
-            for (W work : rows) {
-                forEach(entrant -> {
-                    if (entrant.supports(work)) {
-                        entrant.run(work, (int) Math.ceil(sliceMillis * entrant.warmUpFactor()));
-                    }
-                });
+    /** Has at least two rounds, because code that was compiled for one row is often compiled again after the others. */
+    private void warmUp(List<W> rows, int limitMillis, Results results) throws InterruptedException {
+        int roundMillis = Math.min(WARM_ROUND_MILLIS, limitMillis / 2);
+        int rounds = limitMillis / roundMillis;
+        List<E> cold = new ArrayList<>(entrants);
+        for (int round = 0; round < rounds; round++) {
+            int number = round;
+            for (E entrant : order(cold, round)) {
+                List<W> own = rows.stream().filter(entrant::supports).toList();
+                List<Slice> slices = new ArrayList<>();
+                for (W work : own) {
+                    attempt(entrant, same -> {
+                        Slice slice = measure(entrant, work, roundMillis / own.size());
+                        slices.add(slice);
+                        if (number < FIRST_ROUNDS && rounds >= FIRST_ROUNDS) {
+                            add(results, work + ", first 30 s", entrant, number, slice);
+                        }
+                    });
+                }
+                double compilers = slices.stream()
+                        .mapToDouble(slice -> slice.get(Figure.COMPILERS))
+                        .average()
+                        .orElse(Double.NaN);
+                String state = String.format(
+                        Locale.ROOT,
+                        "%s had %d s of warm-up. At its end, the JIT compilers took %.0f %% of a core.",
+                        entrant.title(),
+                        (round + 1) * roundMillis / 1000,
+                        compilers);
+                System.err.println(state);
+                if (round + 1 == rounds || (round + 1 >= FIRST_ROUNDS && compilers < Schedule.RESTING_PERCENT)) {
+                    cold.remove(entrant);
+                    report.note(state);
+                }
             }
         }
         forEach(entrant -> awaitQuiet(entrant, QUIET_AFTER_START_MILLIS));
     }
 
-    private Slice measure(E entrant, W work, Schedule schedule) throws IOException, InterruptedException {
+    private Slice measure(E entrant, W work, int millis) throws IOException, InterruptedException {
         Usage before = Usage.of(entrant.processes());
         long othersBefore = processorMillisBeside(entrant);
-        Slice slice = entrant.run(work, schedule.sliceMillis());
+        Slice slice = entrant.run(work, millis);
         long others = Math.max(0, processorMillisBeside(entrant) - othersBefore);
         Usage used = Usage.of(entrant.processes()).since(before);
         awaitQuiet(entrant, QUIET_AFTER_SLICE_MILLIS);

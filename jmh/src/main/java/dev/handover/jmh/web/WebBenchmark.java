@@ -28,7 +28,7 @@ public final class WebBenchmark {
               --systems a,b    of handover, redis, jdbc                                   (all)
               --instances n    of each system                                             (3)
               --threads n,m    concurrent requests for each instance                      (1,16)
-              --warm n         seconds of warm-up for each system, spread over the rows   (100)
+              --warm n         limit of each system's warm-up, in seconds                 (400)
               --rounds n       slices of each system in each row                          (7)
               --slice n        milliseconds of a slice                                    (1000)
               --jvm s          further JVM options of all instances, separated by spaces
@@ -56,7 +56,7 @@ public final class WebBenchmark {
                 .map(Shops.Load::new)
                 .toList();
         int instances = line.number("--instances", 3, 1, 16);
-        Schedule schedule = Schedule.parse(line, 100, 7);
+        Schedule schedule = Schedule.parse(line, 400, 7);
         List<String> jvm = new ArrayList<>(List.of("-Xmx512m", ProcessStats.KEEP_COMPILER_THREADS));
         jvm.addAll(line.words("--jvm", ""));
         Path parent = Path.of(line.text("--directory", "target/web"));

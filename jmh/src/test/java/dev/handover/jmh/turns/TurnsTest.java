@@ -85,9 +85,18 @@ class TurnsTest {
         Results results = measure(new Schedule(1, 2, 700), "put");
 
         assertThat(String.join(", ", events))
-                .isEqualTo("a put 500, b put 500, a put 500, b put 500, "
+                .isEqualTo("a put 500, b put 500, b put 500, a put 500, "
                         + "a put 700, b put 700, b put 700, a put 700, a closed, b closed");
         assertThat(results.slices("put", "a")).containsOnlyKeys(0, 1);
+    }
+
+    @Test
+    void shouldReportTheFirstHalfMinuteAndEndTheWarmUpWhenTheCompilersRest() throws InterruptedException {
+        Results results = measure(new Schedule(180, 1, 700), "put", "get");
+
+        assertThat(events).filteredOn("a put 5000"::equals).hasSize(3);
+        assertThat(results.slices("put, first 30 s", "b")).containsOnlyKeys(0, 1, 2);
+        assertThat(report.markdown()).contains("a had 30 s of warm-up");
     }
 
     @Test
