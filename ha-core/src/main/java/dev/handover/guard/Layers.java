@@ -338,8 +338,8 @@ final class Layers implements BlockingCall.Counter {
     }
 
     /**
-     * Records that a caller gives up a call, and returns whether the service hangs: it has answered nothing for the time
-     * limit, from the first such call. Without a time limit, only a caller's deadline says that an answer was due.
+     * Records that a caller gives up a call, and returns whether the service hangs: it has answered nothing for the
+     * time limit, from the first such call. Without a time limit, only a deadline says that an answer was due.
      */
     boolean isHang(boolean cancelled) {
         return limiter != null
