@@ -19,7 +19,7 @@ public class OrderBook extends TypedStateMachine<OrderBook.PlaceOrder, Long> {
     private record Answered(long atMillis, long order) {}
 
     private static final long REMEMBERED_MILLIS = 600_000; // clients give up well before
-    private static final int MOST_REQUESTS = 100_000;
+    private static final int MAX_REQUESTS = 100_000;
 
     private long orders;
     private final Map<String, Answered> requests = new LinkedHashMap<>(); // the oldest first
@@ -38,7 +38,7 @@ public class OrderBook extends TypedStateMachine<OrderBook.PlaceOrder, Long> {
         if (command.count() < 1) {
             throw new CommandRejectedException("count is " + command.count() + ", must be at least 1");
         }
-        if (requests.size() >= MOST_REQUESTS
+        if (requests.size() >= MAX_REQUESTS
                 && requests.values().iterator().next().atMillis() >= horizon) {
             throw new CommandRejectedException("too many orders at the moment, try again in some minutes");
         }

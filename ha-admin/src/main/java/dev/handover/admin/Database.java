@@ -37,7 +37,7 @@ final class Database {
 
     private static final String STORE_TABLE = "handover_store";
     private static final String ARCHIVE_TABLE = "handover_archive";
-    private static final int MOST_CLUSTERS = 10_000;
+    private static final int MAX_CLUSTERS = 10_000;
     private static final int DELETE_SECONDS = 600;
     /** The SQL states for a missing table. */
     private static final String NO_TABLE = "42P01|42S0[234]";
@@ -144,7 +144,7 @@ final class Database {
     private static List<String> clusters(Connection connection, String table) throws SQLException {
         List<String> names = new ArrayList<>();
         try (Statement statement = statement(connection)) {
-            statement.setMaxRows(MOST_CLUSTERS);
+            statement.setMaxRows(MAX_CLUSTERS);
             try (ResultSet rows =
                     statement.executeQuery("SELECT DISTINCT cluster_name FROM " + table + " ORDER BY 1")) {
                 while (rows.next()) { // the column is binary except in PostgreSQL

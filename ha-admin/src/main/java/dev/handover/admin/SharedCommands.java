@@ -126,8 +126,8 @@ final class SharedCommands {
 
     private void list(Subject subject, String map) throws IOException, RefusedException {
         long limit = arguments.number("--limit", USUAL_LIMIT);
-        if (limit < 1 || limit > Question.MOST_ITEMS) {
-            throw new IllegalArgumentException("--limit " + limit + " is not in 1.." + Question.MOST_ITEMS);
+        if (limit < 1 || limit > Question.MAX_ITEMS) {
+            throw new IllegalArgumentException("--limit " + limit + " is not in 1.." + Question.MAX_ITEMS);
         }
         String prefix = Escapes.parse(Objects.toString(arguments.get("--prefix"), ""));
         String after = arguments.has("--after") ? Escapes.parse(arguments.required("--after")) : null;

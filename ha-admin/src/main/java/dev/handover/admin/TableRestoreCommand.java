@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class TableRestoreCommand {
     private static final GroupId SHARED = GroupId.of("shared");
     private static final int MILLIS_DIGITS = 13;
-    private static final int MOST_NAMED = 20;
+    private static final int MAX_NAMED = 20;
 
     private final Arguments arguments;
     private final Output output;
@@ -128,10 +128,10 @@ final class TableRestoreCommand {
         } else if (present == null) {
             throw new IllegalArgumentException("the restored state has no counter " + Escapes.name(counter) + ", but "
                     + counters.keySet().stream()
-                            .limit(MOST_NAMED)
+                            .limit(MAX_NAMED)
                             .map(Escapes::name)
                             .toList()
-                    + (counters.size() > MOST_NAMED ? " and more" : "")
+                    + (counters.size() > MAX_NAMED ? " and more" : "")
                     + ". Check the name, or add --force to create it. Nothing was changed");
         } else if (present > value) {
             throw new IllegalArgumentException(

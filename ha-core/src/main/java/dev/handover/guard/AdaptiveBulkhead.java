@@ -33,7 +33,7 @@ final class AdaptiveBulkhead implements Bulkhead {
     private final Gradient gradient;
     private final Events events = new Events();
     private final AtomicInteger inFlight = new AtomicInteger();
-    private final AtomicInteger mostInFlight = new AtomicInteger();
+    private final AtomicInteger maxInFlight = new AtomicInteger();
     private final LongAdder samples = new LongAdder();
     private final LongAdder sampledNanos = new LongAdder();
     private final AtomicBoolean closingWindow = new AtomicBoolean();
@@ -71,7 +71,7 @@ final class AdaptiveBulkhead implements Bulkhead {
         }
         long count = samples.sumThenReset();
         double mean = (double) sampledNanos.sumThenReset() / count;
-        int next = gradient.window(Math.max(1, mean), mostInFlight.getAndSet(inFlight.get()));
+        int next = gradient.window(Math.max(1, mean), maxInFlight.getAndSet(inFlight.get()));
         if (next != limit) {
             limit = next;
             config = BulkheadConfig.custom().maxConcurrentCalls(next).build();
@@ -88,8 +88,8 @@ final class AdaptiveBulkhead implements Bulkhead {
         int now = inFlight.get();
         while (now < limit) {
             if (inFlight.compareAndSet(now, now + 1)) {
-                if (now + 1 > mostInFlight.get()) {
-                    mostInFlight.accumulateAndGet(now + 1, Math::max);
+                if (now + 1 > maxInFlight.get()) {
+                    maxInFlight.accumulateAndGet(now + 1, Math::max);
                 }
                 events.publish(() -> new BulkheadOnCallPermittedEvent(name));
                 return true;

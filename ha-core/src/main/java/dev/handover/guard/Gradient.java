@@ -37,9 +37,9 @@ final class Gradient {
      * Ends a window and returns the new limit. The arguments are the mean latency of its calls, and the highest number
      * of calls that were in progress at once.
      */
-    int window(double meanNanos, int mostInFlight) {
+    int window(double meanNanos, int maxInFlight) {
         windows++;
-        if (windows == 1 || mostInFlight < limit / 2) {
+        if (windows == 1 || maxInFlight < limit / 2) {
             unloadedNanos += (meanNanos - unloadedNanos) * (windows == 1 ? 1 : SMOOTHING);
         }
         unloadedNanos = Math.min(unloadedNanos, meanNanos * rule.tolerance()); // the first calls may have been cold
@@ -50,12 +50,12 @@ final class Gradient {
         if (longTermNanos > 2 * meanNanos) {
             longTermNanos *= 0.95;
         }
-        if (mostInFlight >= limit()
+        if (maxInFlight >= limit()
                 && meanNanos <= Math.min(unqueuedNanos, rule.tolerance() * longTermNanos)
                 && meanNanos < lateNanos) {
             doubled = true;
             limit = Math.min(rule.max(), 2 * limit);
-        } else if (mostInFlight >= limit / 2) {
+        } else if (maxInFlight >= limit / 2) {
             double gradient = Math.max(0.5, Math.min(1, rule.tolerance() * longTermNanos / meanNanos));
             double next = limit * gradient + QUEUE;
             limit = Math.max(rule.min(), Math.min(rule.max(), limit * (1 - SMOOTHING) + next * SMOOTHING));

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RefusedEpoch {
     /** Limits the search in a chain of causes, which may be a circle. */
-    private static final int MOST_CAUSES = 16;
+    private static final int MAX_CAUSES = 16;
 
     private static final ThreadLocal<@Nullable Long> LAST = new ThreadLocal<>();
 
@@ -31,7 +31,7 @@ public final class RefusedEpoch {
     /** Notes the epoch if work in it has failed because a fence or a state machine refused something. */
     public static void noteIfCause(@Nullable Throwable failure, long epoch) {
         Throwable cause = failure;
-        for (int i = 0; cause != null && i < MOST_CAUSES; i++) {
+        for (int i = 0; cause != null && i < MAX_CAUSES; i++) {
             if (cause instanceof FencedException || cause instanceof CommandRejectedException) {
                 note(epoch);
                 return;

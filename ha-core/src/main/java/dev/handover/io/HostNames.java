@@ -35,7 +35,7 @@ public final class HostNames {
      */
     private static final long REPEATED_NANOS = TimeUnit.SECONDS.toNanos(12);
 
-    private static final int MOST_THREADS = 32;
+    private static final int MAX_THREADS = 32;
     private static final HostNames SHARED = new HostNames(InetAddress::getAllByName, TIMEOUT_MILLIS);
 
     private final Source source;
@@ -43,7 +43,7 @@ public final class HostNames {
     private final Map<String, Name> names = new ConcurrentHashMap<>();
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             0,
-            MOST_THREADS,
+            MAX_THREADS,
             1,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),

@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Counts the file descriptors of this process, which files and connections share. Servers ask this class before they
  * keep a connection, so that many clients cannot take the descriptors that the log needs. The reserve is a quarter of
- * the process's limit, but at most {@value #MOST_RESERVED}. May be used by any thread.
+ * the process's limit, but at most {@value #MAX_RESERVED}. May be used by any thread.
  */
 public final class OpenFiles {
-    private static final int MOST_RESERVED = 256;
+    private static final int MAX_RESERVED = 256;
     private static final long COUNTED_FOR_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final OpenFiles OF_PROCESS = new OpenFiles(ProcFiles.exist() ? new ProcFiles() : new Process());
 
@@ -80,7 +80,7 @@ public final class OpenFiles {
     }
 
     private static long reserve(long limit) {
-        return Math.min(MOST_RESERVED, limit / 4);
+        return Math.min(MAX_RESERVED, limit / 4);
     }
 
     /** The numbers of this process, as the JDK reports them. */

@@ -39,7 +39,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 5, time = 1)
 @Fork(2)
 public class LogBenchmark {
-    private static final long MOST_BYTES = 128L << 20;
+    private static final long MAX_BYTES = 128L << 20;
     private static final byte[] PAYLOAD = new byte[128];
 
     /** Number of entries per sync. */
@@ -64,7 +64,7 @@ public class LogBenchmark {
     /** Performs one group commit. */
     @Benchmark
     public long appendAndForce() throws IOException {
-        if (bytes > MOST_BYTES) {
+        if (bytes > MAX_BYTES) {
             log.truncate(1);
             lastIndex = 0;
             bytes = 0;

@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * The key is the replica. The value has its counter, the previous counter, and the recorder. The newest records are
- * last. If there are more than {@link #MOST}, the oldest are dropped. This is safe, because a replica outside the
+ * last. If there are more than {@link #MAX}, the oldest are dropped. This is safe, because a replica outside the
  * in-sync set counts for nothing until a leader has made its log equal to its own.
  */
 final class BootArchive {
-    static final int MOST = 500;
+    static final int MAX = 500;
     private static final int FORMAT = 1;
 
     private final Map<String, BootRecord> records;
@@ -80,7 +80,7 @@ final class BootArchive {
     void add(String replica, BootRecord stored) {
         records.remove(replica); // moves it to the end
         records.put(replica, stored);
-        if (records.size() > MOST) {
+        if (records.size() > MAX) {
             records.remove(records.keySet().iterator().next());
         }
     }

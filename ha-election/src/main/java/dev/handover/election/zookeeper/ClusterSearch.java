@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 final class ClusterSearch {
 
     /** Other programs may keep any number of znodes there. */
-    private static final int MOST_CHILDREN = 50;
+    private static final int MAX_CHILDREN = 50;
 
     private final ZooKeeperSession session;
     private final String chroot;
@@ -34,7 +34,7 @@ final class ClusterSearch {
     private CompletableFuture<?> visit(String parent, List<String> names) {
         return CompletableFuture.allOf(names.stream()
                 .sorted()
-                .limit(MOST_CHILDREN)
+                .limit(MAX_CHILDREN)
                 .map(name -> visit(parent + name))
                 .toArray(CompletableFuture[]::new));
     }

@@ -24,12 +24,12 @@ final class KnownRecords {
     private static final Logger LOG = Loggers.of(KnownRecords.class);
 
     /** Beyond this, the records that were used longest ago are forgotten. */
-    private static final long MOST_BYTES = 8 << 20;
+    private static final long MAX_BYTES = 8 << 20;
 
     private static final long RECORD_BYTES = 256;
 
     /** Keeps a transaction below ZooKeeper's limit of 1 MB. */
-    private static final int MOST_WRITES = 1000;
+    private static final int MAX_WRITES = 1000;
 
     /** @param connection the one on which ZooKeeper has had this value */
     private record Known(byte[] content, Stat stat, long connection) {}
@@ -56,7 +56,7 @@ final class KnownRecords {
             forget(path);
             known.put(path, new Known(content, stat, session.connections()));
             bytes += RECORD_BYTES + content.length;
-            while (bytes > MOST_BYTES) {
+            while (bytes > MAX_BYTES) {
                 forget(known.keySet().iterator().next());
             }
         }
@@ -163,7 +163,7 @@ final class KnownRecords {
             if (operation.isDone()) {
                 return;
             }
-            int end = (int) Math.min(to, (long) from + MOST_WRITES);
+            int end = (int) Math.min(to, (long) from + MAX_WRITES);
             List<Op> writes = new ArrayList<>();
             for (int version = from; version < end; version++) {
                 byte[] data = version + 1 == end ? content : new byte[0];

@@ -141,7 +141,7 @@ class BootArchiveTest {
     @Test
     void shouldDropTheOldestOfVeryMany() throws Exception {
         BootArchive archive = BootArchive.decode(new byte[0]);
-        for (int i = 0; i <= BootArchive.MOST; i++) {
+        for (int i = 0; i <= BootArchive.MAX; i++) {
             archive.add("node-" + i + "/" + new UUID(0, i), new BootRecord(i + 1, i, new UUID(1, 1)));
         }
         BootArchive read = BootArchive.decode(archive.encode());

@@ -193,7 +193,7 @@ public final class OpsServer implements Expiring, AutoCloseable {
 
     /** Settings of the server. {@link #start} checks them. */
     public static final class Builder {
-        private static final int LEAST_TOKEN = 16;
+        private static final int MIN_TOKEN = 16;
 
         private final OpsModel model;
         private InetSocketAddress address = new InetSocketAddress("127.0.0.1", 0);
@@ -230,13 +230,13 @@ public final class OpsServer implements Expiring, AutoCloseable {
         }
 
         /**
-         * Allows actions with this token, which has at least {@value #LEAST_TOKEN} printable ASCII characters. Read it
+         * Allows actions with this token, which has at least {@value #MIN_TOKEN} printable ASCII characters. Read it
          * from a file or a vault, not from the command line.
          */
         public Builder actions(String bearerToken) {
-            if (bearerToken.length() < LEAST_TOKEN || !bearerToken.chars().allMatch(c -> c > ' ' && c <= '~')) {
+            if (bearerToken.length() < MIN_TOKEN || !bearerToken.chars().allMatch(c -> c > ' ' && c <= '~')) {
                 throw new IllegalArgumentException("the token of the operations port has " + bearerToken.length()
-                        + " characters; take at least " + LEAST_TOKEN + " printable ones without a space");
+                        + " characters; take at least " + MIN_TOKEN + " printable ones without a space");
             }
             token = bearerToken.getBytes(StandardCharsets.US_ASCII);
             return this;

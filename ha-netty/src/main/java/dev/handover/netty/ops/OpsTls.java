@@ -26,7 +26,7 @@ import org.slf4j.Logger;
  */
 final class OpsTls implements AutoCloseable {
     private static final Logger LOG = Loggers.of(OpsTls.class);
-    private static final long MOST_HANDSHAKE_MILLIS = 5_000;
+    private static final long MAX_HANDSHAKE_MILLIS = 5_000;
     private static final long CLOSE_NOTIFY_MILLIS = 200;
     private static final long SAME_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -38,7 +38,7 @@ final class OpsTls implements AutoCloseable {
     OpsTls(@Nullable TlsOptions options, boolean asksForCertificates, Duration timeout) throws IOException {
         tls = options == null ? null : RenewableTls.of("ops-port", options);
         this.asksForCertificates = asksForCertificates;
-        handshakeMillis = Math.min(MOST_HANDSHAKE_MILLIS, timeout.toMillis());
+        handshakeMillis = Math.min(MAX_HANDSHAKE_MILLIS, timeout.toMillis());
     }
 
     void renew(TlsOptions options) throws IOException {

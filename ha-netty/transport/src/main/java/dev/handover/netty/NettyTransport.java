@@ -510,10 +510,10 @@ public final class NettyTransport implements Transport, Expiring {
 
     /** Settings of a {@link NettyTransport}. The defaults suit nodes in one data centre. */
     public static final class Builder {
-        private static final int LEAST_FRAME_BYTES = 4096;
-        private static final int MOST_FRAME_BYTES = 1 << 30;
-        private static final Duration LEAST = Duration.ofMillis(1);
-        private static final Duration MOST = Duration.ofSeconds(60);
+        private static final int MIN_FRAME_BYTES = 4096;
+        private static final int MAX_FRAME_BYTES = 1 << 30;
+        private static final Duration MIN = Duration.ofMillis(1);
+        private static final Duration MAX = Duration.ofSeconds(60);
 
         private final @Nullable String host;
         private int port;
@@ -647,8 +647,8 @@ public final class NettyTransport implements Transport, Expiring {
                         + "of them, or set advertisedAddress");
             }
             check(
-                    maxFrameBytes >= LEAST_FRAME_BYTES && maxFrameBytes <= MOST_FRAME_BYTES,
-                    "maxFrameBytes " + maxFrameBytes + " is not in " + LEAST_FRAME_BYTES + ".." + MOST_FRAME_BYTES);
+                    maxFrameBytes >= MIN_FRAME_BYTES && maxFrameBytes <= MAX_FRAME_BYTES,
+                    "maxFrameBytes " + maxFrameBytes + " is not in " + MIN_FRAME_BYTES + ".." + MAX_FRAME_BYTES);
             check(
                     maxQueuedBytes >= 2L * maxFrameBytes,
                     "maxQueuedBytes " + maxQueuedBytes + " is below two frames of maxFrameBytes " + maxFrameBytes);
@@ -696,8 +696,8 @@ public final class NettyTransport implements Transport, Expiring {
 
         private static void checkDuration(String name, Duration duration) {
             check(
-                    duration.compareTo(LEAST) >= 0 && duration.compareTo(MOST) <= 0,
-                    name + " " + duration + " is not in 1 ms.." + MOST.toSeconds() + " s");
+                    duration.compareTo(MIN) >= 0 && duration.compareTo(MAX) <= 0,
+                    name + " " + duration + " is not in 1 ms.." + MAX.toSeconds() + " s");
         }
 
         private static void check(boolean holds, String message) {

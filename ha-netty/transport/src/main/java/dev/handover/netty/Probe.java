@@ -31,7 +31,7 @@ final class Probe extends ChannelInboundHandlerAdapter implements FrameDecoder.S
      * Maximum time for the connection. A node that has moved because its host is gone waits this long for the old
      * address. A lost packet is sent again within this time.
      */
-    private static final int MOST_CONNECT_MILLIS = 1500;
+    private static final int MAX_CONNECT_MILLIS = 1500;
 
     /**
      * The result of a probe.
@@ -72,7 +72,7 @@ final class Probe extends ChannelInboundHandlerAdapter implements FrameDecoder.S
             Hub hub, Bootstrap dialer, InetSocketAddress at, Hello greeting, NodeId addressee) {
         Probe probe = new Probe(hub, greeting, addressee);
         int connectMillis = (int)
-                Math.min(MOST_CONNECT_MILLIS, hub.options().handshakeTimeout().toMillis());
+                Math.min(MAX_CONNECT_MILLIS, hub.options().handshakeTimeout().toMillis());
         ChannelFuture dialling = dialer.clone()
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis)
                 .handler(new ChannelInitializer<>() {

@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TlsOptions {
     private static final Duration CHECK_FILES = Duration.ofSeconds(10);
-    private static final Duration LEAST_INTERVAL = Duration.ofMillis(10);
-    private static final Duration MOST_INTERVAL = Duration.ofDays(1);
+    private static final Duration MIN_INTERVAL = Duration.ofMillis(10);
+    private static final Duration MAX_INTERVAL = Duration.ofDays(1);
 
     /** Says what a certificate must name, besides being trusted. Later releases may add rules. */
     public enum PeerCheck {
@@ -165,9 +165,9 @@ public final class TlsOptions {
      * @throws IllegalArgumentException if the interval is out of range
      */
     public TlsOptions checkFilesEvery(Duration interval) {
-        if (interval.compareTo(LEAST_INTERVAL) < 0 || interval.compareTo(MOST_INTERVAL) > 0) {
+        if (interval.compareTo(MIN_INTERVAL) < 0 || interval.compareTo(MAX_INTERVAL) > 0) {
             throw new IllegalArgumentException(
-                    "interval " + interval + " is not in " + LEAST_INTERVAL + ".." + MOST_INTERVAL);
+                    "interval " + interval + " is not in " + MIN_INTERVAL + ".." + MAX_INTERVAL);
         }
         return new TlsOptions(key, own, trusted, check, files, interval);
     }

@@ -33,7 +33,7 @@ class SlowLeaderOverNettyTest {
     private static final int WRITERS = 4;
 
     /** A directory in memory syncs in microseconds, and would not be slow at 20 times as much. */
-    private static final long LEAST_SYNC_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long MIN_SYNC_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     @TempDir
     Path directory;
@@ -90,7 +90,7 @@ class SlowLeaderOverNettyTest {
                         boolean syncs = method.getName().equals("force");
                         if (slow && (syncs || method.getName().equals("append"))) {
                             long more = Math.min(19 * (System.nanoTime() - began), SECOND / 2);
-                            LockSupport.parkNanos(syncs ? Math.max(more, LEAST_SYNC_NANOS) : more);
+                            LockSupport.parkNanos(syncs ? Math.max(more, MIN_SYNC_NANOS) : more);
                         }
                     }
                 });

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 class ReadableSourcesTest {
     private static final List<String> LIBRARIES =
             List.of("ha-core", "ha-election", "ha-replication", "ha-netty", "ha-spring");
-    private static final int MOST_LINES = 60;
-    private static final int MOST_CHARACTERS = 120;
+    private static final int MAX_LINES = 60;
+    private static final int MAX_CHARACTERS = 120;
 
     /** Methods that are tables, in which each case is read by itself, with what their cases are. */
     private static final Map<String, String> TABLES = Map.of(
@@ -42,14 +42,12 @@ class ReadableSourcesTest {
     void shouldHaveNoLongMethodsExceptTables() throws IOException {
         Map<String, Integer> tooLong = new TreeMap<>();
         linesOfMethods().forEach((method, lines) -> {
-            if (lines > MOST_LINES) {
+            if (lines > MAX_LINES) {
                 tooLong.put(method, lines);
             }
         });
         assertThat(tooLong.keySet())
-                .as(
-                        "methods of more than %d lines, which are %s; split them into steps with names",
-                        MOST_LINES, tooLong)
+                .as("methods of more than %d lines, which are %s; split them into steps with names", MAX_LINES, tooLong)
                 .containsExactlyInAnyOrderElementsOf(TABLES.keySet());
     }
 
@@ -59,13 +57,13 @@ class ReadableSourcesTest {
         List<String> tooLong = new ArrayList<>();
         for (Path file : sources()) {
             for (String line : Files.readAllLines(file)) {
-                if (line.length() > MOST_CHARACTERS && !line.contains("\"")) {
+                if (line.length() > MAX_CHARACTERS && !line.contains("\"")) {
                     tooLong.add(file.getFileName() + ": " + line.strip());
                 }
             }
         }
         assertThat(tooLong)
-                .as("lines of more than %d characters", MOST_CHARACTERS)
+                .as("lines of more than %d characters", MAX_CHARACTERS)
                 .isEmpty();
     }
 

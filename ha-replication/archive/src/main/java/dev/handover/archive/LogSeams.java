@@ -19,7 +19,7 @@ final class LogSeams {
     /** A verification reports such a step. */
     static final long SUSPICIOUS = 1_000;
 
-    private final long mostEpochs;
+    private final long maxEpochs;
 
     /** The epochs of the entries with which objects have ended, by index. */
     private final Map<Long, Long> ends = new HashMap<>();
@@ -27,8 +27,8 @@ final class LogSeams {
     private long index = -1;
     private long epoch;
 
-    LogSeams(long mostEpochs) {
-        this.mostEpochs = mostEpochs;
+    LogSeams(long maxEpochs) {
+        this.maxEpochs = maxEpochs;
     }
 
     /** Notes the last entry of a snapshot. */
@@ -59,6 +59,6 @@ final class LogSeams {
     private boolean fits(long epochBefore, LogEntry entry) {
         long step = entry.epoch() - epochBefore;
         boolean hasChangedSites = entry.epoch() / Configuration.EPOCHS_PER_TURN > 0; // disposable groups never do
-        return hasChangedSites || step >= 0 && (step < mostEpochs || entry.kind() == LogEntry.Kind.BARRIER);
+        return hasChangedSites || step >= 0 && (step < maxEpochs || entry.kind() == LogEntry.Kind.BARRIER);
     }
 }

@@ -93,10 +93,10 @@ class ManyLogsOnDiskTest {
 
     @Test
     void shouldShareTheMemoryToHoldBackAmongTheLogs() {
-        assertThat(JournaledLogs.mostHeldBack(0)).isEqualTo(256 << 10);
-        assertThat(JournaledLogs.mostHeldBack(256)).isEqualTo(256 << 10);
-        assertThat(JournaledLogs.mostHeldBack(512)).isEqualTo(128 << 10);
-        assertThat(JournaledLogs.mostHeldBack(10_000)).isEqualTo(64 << 10);
+        assertThat(JournaledLogs.maxHeldBack(0)).isEqualTo(256 << 10);
+        assertThat(JournaledLogs.maxHeldBack(256)).isEqualTo(256 << 10);
+        assertThat(JournaledLogs.maxHeldBack(512)).isEqualTo(128 << 10);
+        assertThat(JournaledLogs.maxHeldBack(10_000)).isEqualTo(64 << 10);
     }
 
     @Test

@@ -23,11 +23,11 @@ import java.util.function.ToDoubleFunction;
  * @param <T> what is known about a name
  */
 final class NamedGauges<T> {
-    static final int MOST_NAMES = 50;
+    static final int MAX_NAMES = 50;
     /** How long a name that is gone keeps its series. */
     static final Duration KEPT = Duration.ofMinutes(10);
 
-    private static final int MOST_CHARACTERS = 100;
+    private static final int MAX_CHARACTERS = 100;
 
     private final MeterRegistry registry;
     private final Tags tags;
@@ -77,7 +77,7 @@ final class NamedGauges<T> {
             }
         }
         for (String name : wanted) {
-            if (byName.size() < MOST_NAMES && !byName.containsKey(name)) {
+            if (byName.size() < MAX_NAMES && !byName.containsKey(name)) {
                 add(name, nanos);
             }
         }
@@ -104,7 +104,7 @@ final class NamedGauges<T> {
 
     /** Returns the name as one short line of valid Unicode that is not blank, with a checksum if that changes it. */
     static String label(String name) {
-        String line = Loggers.escaped(name.substring(0, Math.min(name.length(), MOST_CHARACTERS)));
+        String line = Loggers.escaped(name.substring(0, Math.min(name.length(), MAX_CHARACTERS)));
         String valid = new String(line.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
         return valid.equals(name) && !name.isBlank()
                 ? name

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 /** Shows the maps, locks, counters and rate limits of shared states. */
 final class OpsSharedStates {
     private static final String KIND = "shared state";
-    private static final int MOST_LINES = 20;
-    private static final int MOST_CHARACTERS = 100;
+    private static final int MAX_LINES = 20;
+    private static final int MAX_CHARACTERS = 100;
 
     private OpsSharedStates() {}
 
@@ -102,8 +102,8 @@ final class OpsSharedStates {
     }
 
     private static String lines(Stream<String> lines, int total) {
-        return lines.limit(MOST_LINES).collect(Collectors.joining("\n"))
-                + (total > MOST_LINES ? "\nand " + Amounts.count(total - MOST_LINES) + " more" : "");
+        return lines.limit(MAX_LINES).collect(Collectors.joining("\n"))
+                + (total > MAX_LINES ? "\nand " + Amounts.count(total - MAX_LINES) + " more" : "");
     }
 
     private static String line(LockStatus lock, Instant now) {
@@ -123,7 +123,7 @@ final class OpsSharedStates {
 
     /** Escapes line breaks in the name, so that it cannot pass for a line of its own. */
     private static String line(String name, String text) {
-        String shown = name.length() > MOST_CHARACTERS ? name.substring(0, MOST_CHARACTERS) + "…" : name;
+        String shown = name.length() > MAX_CHARACTERS ? name.substring(0, MAX_CHARACTERS) + "…" : name;
         return Loggers.escaped(shown) + ": " + text;
     }
 }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * their futures on threads where the application may block. Never blocks. Any thread.
  */
 final class AsyncCalls {
-    static final int MOST_CALLS = 16_384;
-    static final long MOST_BYTES = 64L << 20;
+    static final int MAX_CALLS = 16_384;
+    static final long MAX_BYTES = 64L << 20;
     static final int THREADS = 16;
 
     private static final Duration IDLE = Duration.ofSeconds(1);
@@ -139,14 +139,14 @@ final class AsyncCalls {
 
     private void admit(long bytes) {
         synchronized (this) {
-            if (pendingCalls < MOST_CALLS && (bytes == 0 || pendingBytes < MOST_BYTES)) {
+            if (pendingCalls < MAX_CALLS && (bytes == 0 || pendingBytes < MAX_BYTES)) {
                 pendingCalls++;
                 pendingBytes += bytes;
                 return;
             }
         }
         throw new OverloadedException("group " + calls.log().group() + " has too many asynchronous calls in progress on"
-                + " this instance (at most " + MOST_CALLS + ", with " + (MOST_BYTES >> 20) + " MiB of values); nothing"
+                + " this instance (at most " + MAX_CALLS + ", with " + (MAX_BYTES >> 20) + " MiB of values); nothing"
                 + " has changed. Wait for earlier calls, for example with the concurrency of flatMap");
     }
 

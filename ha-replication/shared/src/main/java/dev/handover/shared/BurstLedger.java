@@ -33,13 +33,13 @@ final class BurstLedger {
     /**
      * A report may be late by a tenth of the burst's time, within these bounds, before each instance gives its part.
      */
-    private static final long LEAST_AWAY_NANOS = 100 * MILLI;
+    private static final long MIN_AWAY_NANOS = 100 * MILLI;
 
-    private static final long MOST_AWAY_NANOS = 2000 * MILLI;
+    private static final long MAX_AWAY_NANOS = 2000 * MILLI;
     private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final int MOST_BYTES = 64 << 10;
+    private static final int MAX_BYTES = 64 << 10;
     /** How many keys are examined at a time while none can be reported. */
-    private static final int MOST_EXAMINED = 10_000;
+    private static final int MAX_EXAMINED = 10_000;
 
     // Estimated memory.
     private static final int PENDING_BYTES = 160;
@@ -116,7 +116,7 @@ final class BurstLedger {
     private long sentNanos;
     private long warnedNanos;
     /** Lowered if {@code maxCommandBytes} is small. */
-    private int mostBytes = MOST_BYTES;
+    private int maxBytes = MAX_BYTES;
 
     BurstLedger(Group group, LimitReporter reporter) {
         this.group = group;
@@ -149,7 +149,7 @@ final class BurstLedger {
         }
         Numbers numbers = new Numbers(limit.name, limit.permits, limit.perNanos);
         long burstNanos = burst * LimitCosts.interval(limit.permits, limit.perNanos);
-        long awayNanos = Math.max(LEAST_AWAY_NANOS, Math.min(burstNanos / 10, MOST_AWAY_NANOS));
+        long awayNanos = Math.max(MIN_AWAY_NANOS, Math.min(burstNanos / 10, MAX_AWAY_NANOS));
         synchronized (this) {
             long late = lateNanos(accounts.get(numbers), now);
             if (strict && late > CopyConfirmations.VALID_NANOS) {
@@ -338,7 +338,7 @@ final class BurstLedger {
 
     private List<Part> dequeue(List<Sent> sent, long now) {
         List<Part> parts = new ArrayList<>();
-        int free = mostBytes;
+        int free = maxBytes;
         for (int waiting = turns.size(); waiting > 0 && free > 0; waiting--) {
             Account account = turns.remove();
             Numbers numbers = account.numbers;
@@ -367,7 +367,7 @@ final class BurstLedger {
 
     /** Drops keys that have all their permits again, while none can be reported. */
     private void dropRefilled(long now) {
-        int left = MOST_EXAMINED;
+        int left = MAX_EXAMINED;
         for (int waiting = turns.size(); waiting > 0 && left > 0; waiting--) {
             Account account = turns.remove();
             for (int own = Math.min(account.queue.size(), left); own > 0; own--, left--) {
@@ -422,7 +422,7 @@ final class BurstLedger {
             }
         }
         if (tooMany) {
-            mostBytes = Math.max(1, mostBytes / 2);
+            maxBytes = Math.max(1, maxBytes / 2);
             next(0);
         } else if (SharedClient.isTooLong(failure) || !SharedClient.isOver(failure)) {
             long now = group.nanoTime();

@@ -51,7 +51,7 @@ final class ContentCodec {
     private static final int LIMIT_KEYS = 20;
 
     /** Largest value that a command of Handover can have. */
-    private static final int MOST_BYTES = 64 << 20;
+    private static final int MAX_BYTES = 64 << 20;
 
     private ContentCodec() {}
 
@@ -223,7 +223,7 @@ final class ContentCodec {
 
     private static byte[] bytes(DataInputStream in) throws IOException {
         int length = in.readInt();
-        if (length < 0 || length > MOST_BYTES) {
+        if (length < 0 || length > MAX_BYTES) {
             throw new IOException("a value of " + length + " bytes is damaged");
         }
         byte[] bytes = new byte[length];

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Eviction {
     /** How many entries a command evicts beyond the bytes that it has added, so that none stalls the node. */
-    static final int MOST_EXTRA = 1000;
+    static final int MAX_EXTRA = 1000;
 
     private record Slot(String key, long version, long dueMillis) {
         static final Comparator<Slot> BY_AGE =
@@ -157,7 +157,7 @@ final class Eviction {
     /** The evictions of one command. */
     private final class Round {
         private final long millis;
-        private int extra = MOST_EXTRA;
+        private int extra = MAX_EXTRA;
         SharedContent content;
         /** The bytes that the command has added, less those that were evicted. */
         long owed;

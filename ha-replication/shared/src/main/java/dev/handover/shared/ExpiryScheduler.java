@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExpiryScheduler implements Runnable {
     /** How many entries one command removes at most, and how many bytes their names have. */
-    private static final int MOST_KEYS = 1000;
+    private static final int MAX_KEYS = 1000;
 
-    private static final int MOST_BYTES = 64 << 10;
+    private static final int MAX_BYTES = 64 << 10;
 
     private static final long OTHERS_LATER_MILLIS = 1000;
     /** After this time the clock is read again, because it can be set. */
@@ -36,7 +36,7 @@ final class ExpiryScheduler implements Runnable {
     private long timerNanos = NONE;
 
     /** Lowered if {@code maxCommandBytes} is small. */
-    private int mostKeys = MOST_KEYS;
+    private int maxKeys = MAX_KEYS;
 
     private boolean sending;
     private boolean ended;
@@ -113,7 +113,7 @@ final class ExpiryScheduler implements Runnable {
         machine.content().maps().forEachDue(now, (map, table) -> table.entries().forEachDue(now, (key, entry) -> {
             keys.add(new Request.Key(map, key));
             bytes[0] += map.length() + key.length();
-            return keys.size() < mostKeys && bytes[0] < MOST_BYTES;
+            return keys.size() < maxKeys && bytes[0] < MAX_BYTES;
         }));
         sending = true;
         calls.sendTimed(new Request.Expire(keys))
@@ -124,7 +124,7 @@ final class ExpiryScheduler implements Runnable {
     private synchronized void sent(int keys, boolean removed, @Nullable Throwable failure) {
         sending = false;
         if (failure != null && SharedClient.isTooLong(failure) && keys > 1) {
-            mostKeys = keys / 2;
+            maxKeys = keys / 2;
             expireDue();
         } else if (failure != null && SharedClient.isOver(failure)) {
             end();

@@ -21,7 +21,7 @@ final class HeapAdmission {
     /** The state must be able to grow by this part. */
     private static final int GROWTH_PART = 4;
     /** A copy that is behind may show a past size. So it is refused only at this many budgets: half of the heap. */
-    private static final int MOST_BUDGETS = 2;
+    private static final int MAX_BUDGETS = 2;
 
     private final ReplicatedLog log;
     private final Supplier<@Nullable Host> hosts;
@@ -69,7 +69,7 @@ final class HeapAdmission {
     void changed(SharedContent now) {
         long bytes = now.bytes() + now.otherBytes() + now.caches().bytes();
         Host host = hosts.get();
-        if (bytes > MOST_BUDGETS * budget.bytes() && follows()) {
+        if (bytes > MAX_BUDGETS * budget.bytes() && follows()) {
             refuse(now.limit() == Long.MAX_VALUE ? bytes : Math.max(bytes, now.limit()));
         } else if (host != null && followsOtherSite()) { // whose leader announces the room if it suffices
             if (now.room().get(log.status().self().node().value()) != null) {
@@ -81,7 +81,7 @@ final class HeapAdmission {
     }
 
     void checkRoomFor(long snapshotBytes) {
-        if (!isAdmitted && snapshotBytes > MOST_BUDGETS * budget.bytes()) {
+        if (!isAdmitted && snapshotBytes > MAX_BUDGETS * budget.bytes()) {
             throw new ReplicaFaultedException(reason(snapshotBytes + snapshotBytes / GROWTH_PART));
         }
     }

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
  */
 final class KeyExpiry implements Runnable {
     private static final Logger LOG = Loggers.of(KeyExpiry.class);
-    private static final int MOST_BYTES = 32 << 10;
+    private static final int MAX_BYTES = 32 << 10;
     private static final long PAUSE_MILLIS = 1000;
     private static final long OTHERS_LATER_MILLIS = 60_000;
     /** After this time the role is read again. */
@@ -34,7 +34,7 @@ final class KeyExpiry implements Runnable {
     /** The number of the timer that counts. */
     private long timer;
     /** Lowered if {@code maxCommandBytes} is small. */
-    private int mostBytes = MOST_BYTES;
+    private int maxBytes = MAX_BYTES;
 
     private boolean ended;
 
@@ -118,7 +118,7 @@ final class KeyExpiry implements Runnable {
             return limit.debts().forEachDue(millis, (key, debt) -> {
                 keys.add(key);
                 bytes[0] += 2 * BurstReport.KEY_CHARS;
-                return bytes[0] < mostBytes;
+                return bytes[0] < maxBytes;
             });
         });
         LimitGroup.apply(calls, new BurstReport(nanos, List.of(), idle))
@@ -128,8 +128,8 @@ final class KeyExpiry implements Runnable {
     private synchronized void sent(boolean all, @Nullable Throwable failure) {
         if (failure == null) {
             pause(all ? PAUSE_MILLIS : 0);
-        } else if (SharedClient.isTooLong(failure) && mostBytes > 1) {
-            mostBytes /= 2;
+        } else if (SharedClient.isTooLong(failure) && maxBytes > 1) {
+            maxBytes /= 2;
             pause(0);
         } else if (SharedClient.isOver(failure)) {
             end();

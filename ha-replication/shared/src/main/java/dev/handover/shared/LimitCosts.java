@@ -8,7 +8,7 @@ final class LimitCosts {
     private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** How much an instance pays back at most, so that one that was cut off for long does not stop all others. */
-    private static final int MOST_BURSTS = 20;
+    private static final int MAX_BURSTS = 20;
 
     /** No limit is used up for longer. */
     static final long LONGEST_DEBT_NANOS = TimeUnit.DAYS.toNanos(30);
@@ -28,7 +28,7 @@ final class LimitCosts {
 
     /** Returns for how long the permits of a limit with this burst are used up at most. */
     static long longestDebt(long burstNanos) {
-        return Math.min(MOST_BURSTS * Math.max(BURST_NANOS, burstNanos), LONGEST_DEBT_NANOS);
+        return Math.min(MAX_BURSTS * Math.max(BURST_NANOS, burstNanos), LONGEST_DEBT_NANOS);
     }
 
     /** Returns the time whose permits can be taken at once. */
@@ -38,7 +38,7 @@ final class LimitCosts {
 
     /** Returns for how long the permits of a limit are used up at most. */
     static long longestDebt(long permits, long perNanos) {
-        return MOST_BURSTS * burst(permits, perNanos);
+        return MAX_BURSTS * burst(permits, perNanos);
     }
 
     /** Returns a report that shortens the debt of a limit to one second, whatever its numbers were before. */
@@ -49,7 +49,7 @@ final class LimitCosts {
     /** Returns until when permits are used up after an instance has reported some. */
     static long charge(long usedUp, long nanos, Request.Used used) {
         double cost = (double) used.count() * used.perNanos() / used.permits();
-        double most = (double) MOST_BURSTS * burst(used.permits(), used.perNanos());
+        double most = (double) MAX_BURSTS * burst(used.permits(), used.perNanos());
         return nanos + (long) Math.min(Math.max(usedUp - nanos, 0) + cost, most);
     }
 }

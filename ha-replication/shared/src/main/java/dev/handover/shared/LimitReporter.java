@@ -36,10 +36,10 @@ final class LimitReporter {
     /** After this pause, every limit has all its permits again. */
     private static final long LONGEST_PAUSE_MILLIS = TimeUnit.DAYS.toMillis(30);
     /** Most limits in one command. */
-    private static final int MOST = 1000;
+    private static final int MAX = 1000;
 
     /** Most limits that wait to be reported. Further ones refuse, so that memory is bounded while the group is away. */
-    private static final int MOST_WAITING = 100_000;
+    private static final int MAX_WAITING = 100_000;
 
     private static final long UNSET = Long.MIN_VALUE;
 
@@ -124,7 +124,7 @@ final class LimitReporter {
 
     private volatile long sentNanos;
     /** Lowered if {@code maxCommandBytes} is small, or names are long. */
-    private volatile int most = MOST;
+    private volatile int most = MAX;
 
     LimitReporter(Group group) {
         this.group = group;
@@ -211,7 +211,7 @@ final class LimitReporter {
 
     /** Returns whether a limit that the group does not have may give a permit. Its report removes unused ones. */
     boolean hasRoom(LimitTable limits, long now) {
-        return waiting.get() < MOST_WAITING
+        return waiting.get() < MAX_WAITING
                 && (group.hasRoom() || limits.all().dueMillis() <= TimeUnit.NANOSECONDS.toMillis(groupNanos(now)));
     }
 

@@ -294,7 +294,7 @@ final class LockManager implements Runnable, LockSeries.Owner {
         List<LockWaiter> next = new ArrayList<>();
         for (Claim claim : lock.waiting()) {
             LockWaiter waiter = waiters.get(claim);
-            if (waiter == null || next.size() == LockSeries.MOST_MEMBERS) {
+            if (waiter == null || next.size() == LockSeries.MAX_MEMBERS) {
                 break;
             }
             next.add(waiter);

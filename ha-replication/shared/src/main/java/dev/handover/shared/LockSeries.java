@@ -26,7 +26,7 @@ final class LockSeries {
      */
     static final int FEWEST_MEMBERS = 4;
 
-    static final int MOST_MEMBERS = 64;
+    static final int MAX_MEMBERS = 64;
 
     private static final Logger LOG = Loggers.of(LockSeries.class);
     private static final long LOST = -1;

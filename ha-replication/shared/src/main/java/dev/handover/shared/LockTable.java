@@ -61,7 +61,7 @@ record LockTable(Trie<LockState> all, long lastToken, Trie<Process> processes) {
 
     Item describe(String name, LockState lock) {
         List<String> next = lock.waiting.stream()
-                .limit(Item.Lock.MOST_NEXT)
+                .limit(Item.Lock.MAX_NEXT)
                 .map(this::nodeOf)
                 .toList();
         return new Item.Lock(name, ownerOf(lock), lock.sinceMillis, lock.token, lock.waiting.size(), next);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class Reserve {
     private static final int LARGEST_PART = 16;
     /** An entry takes at most this many times the bytes that it has in a command. */
-    private static final int MOST_GROWTH = 8;
+    private static final int MAX_GROWTH = 8;
 
     /** Null while this instance has no jobs. */
     private volatile @Nullable String prefix;
@@ -34,7 +34,7 @@ final class Reserve {
     /** Returns whether the request would use the reserve in this state, and has no right to it. */
     boolean refuses(Request request, int commandBytes, SharedContent now) {
         String favoured = prefix;
-        if (favoured == null || now.bytes() + (long) MOST_GROWTH * commandBytes <= limitOf(now)) {
+        if (favoured == null || now.bytes() + (long) MAX_GROWTH * commandBytes <= limitOf(now)) {
             return false;
         }
         SharedContent after = now;

@@ -329,10 +329,10 @@ final class SharedClient {
 
     /** Waits for the feature level, and returns what is left of this time and of the command time-out. */
     private long awaitLevel(Request request, long nanos) {
-        long mostNanos = Math.min(nanos, timeout().toNanos());
+        long maxNanos = Math.min(nanos, timeout().toNanos());
         long beganNanos = environment.nanoTime();
-        await(gate.open(request, mostNanos), UNLIMITED, false);
-        return mostNanos - (environment.nanoTime() - beganNanos);
+        await(gate.open(request, maxNanos), UNLIMITED, false);
+        return maxNanos - (environment.nanoTime() - beganNanos);
     }
 
     private OverloadedException fullBesidesReserve() {

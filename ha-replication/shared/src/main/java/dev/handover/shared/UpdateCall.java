@@ -29,7 +29,7 @@ final class UpdateCall<R> {
     /** How long a call waits for this copy to apply an answered command. */
     private static final long CATCH_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     /** After that, the call goes alone, because the function of another member may cause the conflicts. */
-    private static final int MOST_SHARED_CONFLICTS = 4;
+    private static final int MAX_SHARED_CONFLICTS = 4;
 
     private static final long NO_VERSION = -1;
     private static final String BEHIND_OTHERS = "earlier calls of this instance for the key have not ended";
@@ -271,7 +271,7 @@ final class UpdateCall<R> {
     private boolean lost(long version, byte @Nullable [] answer) {
         lostVersion = version;
         conflict = answer;
-        place.isAlone = ++conflicts >= MOST_SHARED_CONFLICTS;
+        place.isAlone = ++conflicts >= MAX_SHARED_CONFLICTS;
         return false;
     }
 

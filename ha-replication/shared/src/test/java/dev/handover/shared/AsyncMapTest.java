@@ -275,7 +275,7 @@ class AsyncMapTest {
         map.put("k", "").join();
         cluster.isolate("node-3");
         List<CompletableFuture<?>> calls = new ArrayList<>();
-        for (int i = 0; i < AsyncCalls.MOST_CALLS; i++) {
+        for (int i = 0; i < AsyncCalls.MAX_CALLS; i++) {
             calls.add(map.compute("k", old -> old + "x"));
         }
         assertThat(map.get("other")).isCompletedExceptionally();
@@ -298,7 +298,7 @@ class AsyncMapTest {
         AsyncSharedMap<String, Integer> map = on("node-1").map("m", sized).async();
         CompletableFuture<Integer> blocked = environment.newFuture();
         map.compute("k", old -> blocked.join());
-        int half = (int) AsyncCalls.MOST_BYTES / 2;
+        int half = (int) AsyncCalls.MAX_BYTES / 2;
         assertThat(List.of(map.put("k", half), map.put("k", half))).noneMatch(CompletableFuture::isDone);
         assertThat(map.put("k", 1)).isCompletedExceptionally();
         assertThat(failure(map.get("k"))).hasMessageContaining("was not started");

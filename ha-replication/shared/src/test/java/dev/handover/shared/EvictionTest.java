@@ -133,7 +133,7 @@ class EvictionTest {
 
         apply(sized(CACHE, Long.MAX_VALUE, all));
         apply(new Request.Room("node", 0));
-        assertThat(machine.content().map(CACHE).size()).isEqualTo(2500 - Eviction.MOST_EXTRA);
+        assertThat(machine.content().map(CACHE).size()).isEqualTo(2500 - Eviction.MAX_EXTRA);
         assertThat(machine.evictionIsBehind()).isTrue();
         apply(new Request.Expire(List.of()));
         apply(new Request.Expire(List.of()));

@@ -14,11 +14,11 @@ import java.util.List;
 final class CrashLoop implements Procedure {
     private static final Duration LEASE = Duration.ofSeconds(30);
     /** The wait of D4 for a group with state, by the fastest clock. */
-    private static final Duration LEAST_WAIT = Duration.ofSeconds(41);
+    private static final Duration MIN_WAIT = Duration.ofSeconds(41);
 
     private static final int LIFE_MILLIS = 20_000;
     private static final int LONG_LIFE_MILLIS = 31_000;
-    private static final int MOST_LIVES = 5;
+    private static final int MAX_LIVES = 5;
 
     private final List<Runnable> repairs = new ArrayList<>();
     private World world;
@@ -46,11 +46,11 @@ final class CrashLoop implements Procedure {
             }
             long cutNanos = cutOld();
             world.platform.histories.whenRestarted = group -> world.check(
-                    world.now() - cutNanos >= LEAST_WAIT.toNanos(),
+                    world.now() - cutNanos >= MIN_WAIT.toNanos(),
                     () -> group + " begins a new history after " + Duration.ofNanos(world.now() - cutNanos));
             List<Machine> next = live(LIFE_MILLIS);
             for (int lives = 1; !haveRestartedSince(cutNanos); lives++) {
-                world.check(lives < MOST_LIVES, () -> "each new instance begins the wait again:" + world.describe());
+                world.check(lives < MAX_LIVES, () -> "each new instance begins the wait again:" + world.describe());
                 kill(next);
                 next = live(LIFE_MILLIS);
             }

@@ -21,7 +21,7 @@ final class Disaster implements Procedure {
     private static final long MOMENT_NANOS = Duration.ofMillis(400).toNanos();
 
     enum Loss {
-        MOST_NODES,
+        MAX_NODES,
         ALL_DISKS,
         ROLLBACK,
         STORE
@@ -69,7 +69,7 @@ final class Disaster implements Procedure {
         oldDisks.clear();
         shown = site.machines;
         switch (loss) {
-            case MOST_NODES -> loseMostNodes(mark);
+            case MAX_NODES -> loseMostNodes(mark);
             case ALL_DISKS -> loseAllDisks(mark);
             case ROLLBACK -> rollBack(mark);
             case STORE -> loseStore(mark);

@@ -79,8 +79,8 @@ final class HarmlessEvents {
         return live.equals("blue") ? "green" : "blue";
     }
 
-    private void pass(int leastMillis, int mostMillis) {
-        fleet.simulator.sleep(Duration.ofMillis(fleet.random.nextInt(leastMillis, mostMillis)));
+    private void pass(int leastMillis, int maxMillis) {
+        fleet.simulator.sleep(Duration.ofMillis(fleet.random.nextInt(leastMillis, maxMillis)));
     }
 
     private void happen(Event event) {

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 final class Platform {
 
     /** Any two monotonic clocks may differ by 10 %. */
-    private static final double MOST_DRIFT = 0.047;
+    private static final double MAX_DRIFT = 0.047;
 
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
 
@@ -69,7 +69,7 @@ final class Platform {
 
     /** Returns the speed of a new machine's monotonic clock, which is often the worst that is allowed. */
     double driftingRate() {
-        return 1 + MOST_DRIFT * Plan.pick(world.random, List.of(-1.0, 1.0, world.random.nextDouble(-1, 1)));
+        return 1 + MAX_DRIFT * Plan.pick(world.random, List.of(-1.0, 1.0, world.random.nextDouble(-1, 1)));
     }
 
     /** Returns whether the replicas of an instance have the stored, unfrozen configurations, whose members all run. */

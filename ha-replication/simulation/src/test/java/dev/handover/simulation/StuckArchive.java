@@ -17,7 +17,7 @@ import java.util.TreeMap;
 @SuppressWarnings("try") // periods only have to be closed
 final class StuckArchive implements Procedure {
 
-    private static final Duration LEAST_BOUND = Duration.ofSeconds(15);
+    private static final Duration MIN_BOUND = Duration.ofSeconds(15);
 
     private World world;
     private Duration bound;
@@ -25,7 +25,7 @@ final class StuckArchive implements Procedure {
     @Override
     public void run(World world) {
         this.world = world;
-        bound = world.platform.lease.compareTo(LEAST_BOUND) > 0 ? world.platform.lease : LEAST_BOUND;
+        bound = world.platform.lease.compareTo(MIN_BOUND) > 0 ? world.platform.lease : MIN_BOUND;
         Outages.prepareLogs(world);
         world.sleep(Outages.ARCHIVE_RECOVERY_MILLIS);
         world.ledger.checkLoss();
@@ -86,9 +86,9 @@ final class StuckArchive implements Procedure {
                     .accept(write.acknowledgedNanos());
             return true;
         });
-        long mostNanos = bound.toNanos() * (world.hasDriftingClocks() ? 105 : 100) / 100;
+        long maxNanos = bound.toNanos() * (world.hasDriftingClocks() ? 105 : 100) / 100;
         lost.forEach((group, times) -> world.check(
-                times.getMax() - times.getMin() <= mostNanos,
+                times.getMax() - times.getMin() <= maxNanos,
                 () -> group + " has lost the writes of " + Duration.ofNanos(times.getMax() - times.getMin())));
     }
 

@@ -20,7 +20,7 @@ final class TroubledJob implements JobCluster.Method {
     private static final Duration PERIOD = Duration.ofHours(3);
     private static final Duration TIME_LIMIT = Duration.ofSeconds(20);
     private static final Duration CLOCK_DIFFERENCE = Duration.ofSeconds(16);
-    private static final int MOST_TROUBLES = 4;
+    private static final int MAX_TROUBLES = 4;
 
     private final JobCluster cluster;
     private final SplittableRandom random;
@@ -73,7 +73,7 @@ final class TroubledJob implements JobCluster.Method {
         outcome = RunResult.Outcome.LOST;
         ended = cluster.now();
         cluster.simulator.sleep(Duration.ofMillis(random.nextInt(4_000)));
-        switch (minute == 0 || tick.attempt() > MOST_TROUBLES ? -1 : random.nextInt(5)) {
+        switch (minute == 0 || tick.attempt() > MAX_TROUBLES ? -1 : random.nextInt(5)) {
             case 0 -> {
                 end(RunResult.Outcome.FAILED);
                 throw new IOException("no paper");

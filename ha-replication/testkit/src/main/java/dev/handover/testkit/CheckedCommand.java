@@ -18,8 +18,8 @@ record CheckedCommand(int number, byte[] payload, String description) {
     /** A time in November 2023, which reveals a state machine that compares it with a clock. */
     private static final long FIRST_MILLIS = 1_700_000_000_000L;
 
-    private static final int MOST_TEXT = 300;
-    private static final int MOST_BYTES = 64;
+    private static final int MAX_TEXT = 300;
+    private static final int MAX_BYTES = 64;
 
     /** Returns the command as it is in the log. The time advances by one second for each command. */
     Command entry() {
@@ -38,13 +38,13 @@ record CheckedCommand(int number, byte[] payload, String description) {
                     .decode(ByteBuffer.wrap(bytes))
                     .toString();
             if (text.chars().noneMatch(c -> Character.isISOControl(c) && !Character.isWhitespace(c))) {
-                return "'" + (text.length() > MOST_TEXT ? text.substring(0, MOST_TEXT) + "…" : text) + "'";
+                return "'" + (text.length() > MAX_TEXT ? text.substring(0, MAX_TEXT) + "…" : text) + "'";
             }
         } catch (CharacterCodingException e) {
             // not a text
         }
         return bytes.length + " bytes "
-                + HexFormat.of().formatHex(Arrays.copyOf(bytes, Math.min(bytes.length, MOST_BYTES)))
-                + (bytes.length > MOST_BYTES ? "…" : "");
+                + HexFormat.of().formatHex(Arrays.copyOf(bytes, Math.min(bytes.length, MAX_BYTES)))
+                + (bytes.length > MAX_BYTES ? "…" : "");
     }
 }

@@ -37,7 +37,7 @@ final class NewJvm {
      */
     private static final int SAME_ORDER = 3;
 
-    private static final int MOST_STARTS = 20;
+    private static final int MAX_STARTS = 20;
 
     /** The task for the new JVM; setOrder is null if any iteration order is accepted. */
     private record Order(Supplier<?> factory, ArrayList<byte[]> commands, long begunMillis, @Nullable Boolean setOrder)
@@ -60,8 +60,8 @@ final class NewJvm {
             ArrayList<byte[]> commands = new ArrayList<>();
             log.forEach(command -> commands.add(command.payload()));
             long begunMillis = System.currentTimeMillis();
-            for (int starts = 1; starts <= MOST_STARTS; starts++) {
-                write(new Order(factory, commands, begunMillis, starts == MOST_STARTS ? null : setOrder()), order);
+            for (int starts = 1; starts <= MAX_STARTS; starts++) {
+                write(new Order(factory, commands, begunMillis, starts == MAX_STARTS ? null : setOrder()), order);
                 if (start(order, answer, output)) {
                     break;
                 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * comparison needs 256 commands without a restart. Any thread.
  */
 final class ReplicaComparison {
-    private static final int MOST_REMEMBERED = 100_000;
+    private static final int MAX_REMEMBERED = 100_000;
     /** Later states are compared only after some commands, because a digest may take long. */
     private static final int ALL_STATES_UP_TO = 1000;
 
@@ -57,7 +57,7 @@ final class ReplicaComparison {
 
     private synchronized void compare(Place place, Result result) {
         Result first = firsts.putIfAbsent(place, result);
-        if (firsts.size() > MOST_REMEMBERED) {
+        if (firsts.size() > MAX_REMEMBERED) {
             firsts.remove(firsts.keySet().iterator().next());
         }
         if (first == null) {

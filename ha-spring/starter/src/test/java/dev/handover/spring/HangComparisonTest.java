@@ -81,7 +81,7 @@ class HangComparisonTest {
     }
 
     /** The bulkhead is smaller than the number of failures that open the breaker, as with the defaults. */
-    private record Settings(Duration limit, int window, int bulkhead, int mostThreads, Consumer<GuardBuilder> guard) {
+    private record Settings(Duration limit, int window, int bulkhead, int maxThreads, Consumer<GuardBuilder> guard) {
         Duration deadline() {
             return limit.dividedBy(2);
         }
@@ -184,7 +184,7 @@ class HangComparisonTest {
             service.hang(scenario.hangingOfFour);
             callUntil(name + ": the breaker opens", scenario, side, opened::get);
             if (guarded) {
-                assertThat(service.mostBlocked.get()).isLessThanOrEqualTo(scenario.settings.mostThreads);
+                assertThat(service.maxBlocked.get()).isLessThanOrEqualTo(scenario.settings.maxThreads);
             }
 
             service.recover();

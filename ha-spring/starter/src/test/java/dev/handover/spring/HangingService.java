@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 /** A service on loopback that answers each connection with one byte or lets it hang, and its two clients. */
 final class HangingService implements AutoCloseable {
     /** The highest number of threads that were in {@link #read} at the same time. */
-    final AtomicInteger mostBlocked = new AtomicInteger();
+    final AtomicInteger maxBlocked = new AtomicInteger();
 
     private final AtomicInteger blocked = new AtomicInteger();
     private final ServerSocket server = new ServerSocket(0, 500, InetAddress.getLoopbackAddress());
@@ -65,7 +65,7 @@ final class HangingService implements AutoCloseable {
 
     /** Calls the service with a client that has no time-out and ignores interrupts. */
     int read() {
-        mostBlocked.accumulateAndGet(blocked.incrementAndGet(), Math::max);
+        maxBlocked.accumulateAndGet(blocked.incrementAndGet(), Math::max);
         try (Socket socket = new Socket(server.getInetAddress(), server.getLocalPort())) {
             return socket.getInputStream().read();
         } catch (IOException e) {

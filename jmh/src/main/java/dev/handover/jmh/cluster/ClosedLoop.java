@@ -13,7 +13,7 @@ final class ClosedLoop implements Contender.Replies {
     private static final long HIGHEST_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final int DIGITS = 3;
     private static final long RAMP_STEP_MILLIS = 200;
-    private static final int MOST_RAMP_STEPS = 10;
+    private static final int MAX_RAMP_STEPS = 10;
 
     private final Contender.Client client;
     private final int window;
@@ -62,7 +62,7 @@ final class ClosedLoop implements Contender.Replies {
      * lose a part of its slice.
      */
     void rampUp() throws InterruptedException {
-        for (int step = 0; step == 0 || (step < MOST_RAMP_STEPS && answers.get() < window); step++) {
+        for (int step = 0; step == 0 || (step < MAX_RAMP_STEPS && answers.get() < window); step++) {
             Thread.sleep(RAMP_STEP_MILLIS);
         }
     }

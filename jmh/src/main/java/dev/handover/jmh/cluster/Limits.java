@@ -24,7 +24,7 @@ final class Limits {
     private static final int FILE_BYTES = 256 << 20;
     private static final int REPLICAS = 3;
     private static final int BLOCK = 4096;
-    private static final int MOST_TOGETHER_BYTES = 16 << 20;
+    private static final int MAX_TOGETHER_BYTES = 16 << 20;
 
     private Limits() {}
 
@@ -33,8 +33,8 @@ final class Limits {
      * {@code force(false)}. The file has been written before.
      */
     static double recordsPerSecond(Path directory, int bytes, int together, int seconds) throws IOException {
-        int fit = (int)
-                Math.max(1, Math.min(together, (long) MOST_TOGETHER_BYTES / bytes)); // larger batches gain nothing
+        int fit =
+                (int) Math.max(1, Math.min(together, (long) MAX_TOGETHER_BYTES / bytes)); // larger batches gain nothing
         ByteBuffer batch = ByteBuffer.allocateDirect(bytes * fit);
         Path path = directory.resolve("limit");
         try (FileChannel file = open(path)) {

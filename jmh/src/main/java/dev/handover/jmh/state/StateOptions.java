@@ -53,7 +53,7 @@ record StateOptions(
             ProcessStats.KEEP_COMPILER_THREADS,
             "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider");
 
-    private static final int LEAST_THREADS = 16;
+    private static final int MIN_THREADS = 16;
 
     static StateOptions parse(List<String> arguments) {
         CommandLine line = new CommandLine(arguments);
@@ -93,6 +93,6 @@ record StateOptions(
 
     /** Returns the number of request threads of an instance. */
     int threads() {
-        return rows.stream().mapToInt(Work::threads).reduce(LEAST_THREADS, Math::max);
+        return rows.stream().mapToInt(Work::threads).reduce(MIN_THREADS, Math::max);
     }
 }

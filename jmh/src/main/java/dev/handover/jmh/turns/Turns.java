@@ -188,9 +188,9 @@ public final class Turns<W, E extends Entrant<W>> implements AutoCloseable {
     }
 
     /** Waits for a limited time, so that compilations and clean-ups of a system do not fall into the next turn. */
-    private void awaitQuiet(E entrant, long mostMillis) throws IOException, InterruptedException {
+    private void awaitQuiet(E entrant, long maxMillis) throws IOException, InterruptedException {
         long before = Usage.processorMillis(entrant.processes());
-        for (long waited = 0; before > 0 && waited < mostMillis; waited += QUIET_MILLIS) {
+        for (long waited = 0; before > 0 && waited < maxMillis; waited += QUIET_MILLIS) {
             Thread.sleep(QUIET_MILLIS);
             long now = Usage.processorMillis(entrant.processes());
             if (now - before <= ProcessStats.TICK_MILLIS) {

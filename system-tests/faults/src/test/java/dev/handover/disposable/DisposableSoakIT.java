@@ -123,8 +123,8 @@ class DisposableSoakIT extends Testbed {
     }
 
     /** Lets a state last for a random time. This is no wait for a result. */
-    private void last(int leastMillis, int mostMillis) {
-        long end = System.nanoTime() + random.nextLong(leastMillis, mostMillis) * 1_000_000;
+    private void last(int leastMillis, int maxMillis) {
+        long end = System.nanoTime() + random.nextLong(leastMillis, maxMillis) * 1_000_000;
         Await.until("the end of the period", () -> System.nanoTime() - end >= 0);
     }
 

@@ -24,7 +24,7 @@ import org.h2.jdbcx.JdbcDataSource;
 
 /** One instance of the shop: its node and its HTTP server. */
 public final class TeaShop {
-    private static final int MOST_BODY_BYTES = 10_000;
+    private static final int MAX_BODY_BYTES = 10_000;
 
     private final PriceList prices;
     private final Checkout checkout;
@@ -98,9 +98,9 @@ public final class TeaShop {
     }
 
     private String carryOut(HttpExchange request) throws IOException, Refusal {
-        byte[] bytes = request.getRequestBody().readNBytes(MOST_BODY_BYTES + 1);
-        if (bytes.length > MOST_BODY_BYTES) {
-            throw new Refusal(413, "the request has more than " + MOST_BODY_BYTES + " bytes; send less");
+        byte[] bytes = request.getRequestBody().readNBytes(MAX_BODY_BYTES + 1);
+        if (bytes.length > MAX_BODY_BYTES) {
+            throw new Refusal(413, "the request has more than " + MAX_BODY_BYTES + " bytes; send less");
         }
         String body = new String(bytes, UTF_8);
         String route =

@@ -40,7 +40,7 @@ import javax.sql.DataSource;
  * see {@code docs/operations/database.md}.
  */
 public final class DatabaseStore implements ConfigurationStore, PolledRegisters.Holder, Environment.Holder {
-    private static final int MOST_CLUSTER_LENGTH = 64;
+    private static final int MAX_CLUSTER_LENGTH = 64;
 
     private final DataSource dataSource;
     private final String cluster;
@@ -58,10 +58,10 @@ public final class DatabaseStore implements ConfigurationStore, PolledRegisters.
     public DatabaseStore(DataSource dataSource, String cluster) {
         this.dataSource = Objects.requireNonNull(dataSource, "dataSource");
         if (cluster.isEmpty()
-                || cluster.length() > MOST_CLUSTER_LENGTH
+                || cluster.length() > MAX_CLUSTER_LENGTH
                 || cluster.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException("cluster '" + cluster + "' has " + cluster.length()
-                    + " characters; use 1 to " + MOST_CLUSTER_LENGTH + ", and no control characters");
+                    + " characters; use 1 to " + MAX_CLUSTER_LENGTH + ", and no control characters");
         }
         this.cluster = cluster;
         Environment environment = Environment.ofHolder(dataSource);

@@ -14,10 +14,10 @@ final class MemberExchange {
     /** Number of failure timeouts before the first attempt. */
     private static final long WAIT_TIMEOUTS = 10;
 
-    private static final int MOST_DOUBLINGS = 8;
+    private static final int MAX_DOUBLINGS = 8;
 
     /** Attempts are forgotten this number of failure timeouts after the last one. */
-    private static final long MEMORY = 4 * (WAIT_TIMEOUTS << MOST_DOUBLINGS);
+    private static final long MEMORY = 4 * (WAIT_TIMEOUTS << MAX_DOUBLINGS);
 
     private record Attempts(int doublings, long lastNanos) {}
 
@@ -42,7 +42,7 @@ final class MemberExchange {
             int doublings = before == null ? 0 : before.doublings;
             due = (nowNanos - chosenNanos) / failureTimeoutNanos >= WAIT_TIMEOUTS << doublings;
             if (due) {
-                attempts.put(standby, new Attempts(Math.min(doublings + 1, MOST_DOUBLINGS), nowNanos));
+                attempts.put(standby, new Attempts(Math.min(doublings + 1, MAX_DOUBLINGS), nowNanos));
             }
         }
     }

@@ -15,7 +15,7 @@ final class OwnApplier {
     private static final int TIMEOUT = 2;
 
     /** This wait is doubled at most this number of times. */
-    private static final int MOST_DOUBLINGS = 6;
+    private static final int MAX_DOUBLINGS = 6;
 
     /** The doublings are forgotten after this number of waits without another transfer for this reason. */
     private static final int MEMORY = 16;
@@ -153,7 +153,7 @@ final class OwnApplier {
         if (state.now - gaveUpNanos > MEMORY * timeoutNanos()) {
             doublings = 0;
         }
-        doublings = Math.min(doublings + 1, MOST_DOUBLINGS);
+        doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
         gaveUpNanos = state.now;
     }
 }

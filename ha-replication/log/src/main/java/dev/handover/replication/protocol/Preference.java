@@ -19,7 +19,7 @@ final class Preference {
     private static final int WAIT_TIMEOUTS = 10;
 
     /** This wait is doubled at most this number of times. */
-    private static final int MOST_DOUBLINGS = 6;
+    private static final int MAX_DOUBLINGS = 6;
 
     /** A transfer is forgotten after this number of waits. */
     private static final int MEMORY = 16;
@@ -157,7 +157,7 @@ final class Preference {
 
     /** A transfer was requested. If the leadership returns soon, the next wait is twice as long. */
     void transferAsked() {
-        doublings = Math.min(doublings + 1, MOST_DOUBLINGS);
+        doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
         askedNanos = state.now;
         betterSinceNanos = state.now;
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class Rehearsal {
     private static final UUID LINEAGE = new UUID(1, 1);
     private static final int COMMANDS = 4;
-    private static final int MOST_STEPS = 10_000;
+    private static final int MAX_STEPS = 10_000;
     private static final long TRANSFER_TIMEOUT_NANOS = 10_000_000_000L;
     private static final byte[] COMMAND = new byte[16];
 
@@ -134,7 +134,7 @@ public final class Rehearsal {
 
     /** Returns the leader, as soon as it leads and all live replicas are in sync. */
     private Player leader() {
-        while (steps < MOST_STEPS) {
+        while (steps < MAX_STEPS) {
             settle();
             int alive = 0;
             for (Player player : players) {
@@ -151,7 +151,7 @@ public final class Rehearsal {
             }
             tick();
         }
-        throw new IllegalStateException("the warm-up found no leader within " + MOST_STEPS + " steps");
+        throw new IllegalStateException("the warm-up found no leader within " + MAX_STEPS + " steps");
     }
 
     private void propose(Player leader) {
@@ -163,8 +163,8 @@ public final class Rehearsal {
         int answered = reads + 1; // like a client that reads to find out the outcome of an unanswered command
         give(leader, new Event.Read(List.of(++ids)));
         while (leader.applied < goal || reads < answered) {
-            if (steps >= MOST_STEPS) {
-                throw new IllegalStateException("the warm-up did not commit within " + MOST_STEPS + " steps");
+            if (steps >= MAX_STEPS) {
+                throw new IllegalStateException("the warm-up did not commit within " + MAX_STEPS + " steps");
             }
             tick();
             settle();
@@ -185,7 +185,7 @@ public final class Rehearsal {
     /** Delivers events until none is left. */
     private void settle() {
         Delivery next;
-        while (steps < MOST_STEPS && (next = deliveries.poll()) != null) {
+        while (steps < MAX_STEPS && (next = deliveries.poll()) != null) {
             step(next.to, new Event.Tick(nowNanos, nowNanos));
             step(next.to, next.event);
         }

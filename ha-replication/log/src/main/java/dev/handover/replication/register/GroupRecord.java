@@ -33,7 +33,7 @@ public record GroupRecord(@Nullable VersionedConfiguration stored, Map<ReplicaId
 
     private static final String PREFIX = "g/";
     /** Records of replicas that are not in sync; more of them belong to containers without a lasting disk. */
-    private static final int MOST_BOOTS = 500;
+    private static final int MAX_BOOTS = 500;
 
     /**
      * The last start of a replica.
@@ -126,7 +126,7 @@ public record GroupRecord(@Nullable VersionedConfiguration stored, Map<ReplicaId
         if (stored != null) {
             others.removeAll(stored.configuration().inSync());
         }
-        for (int i = 0; i < others.size() - MOST_BOOTS; i++) {
+        for (int i = 0; i < others.size() - MAX_BOOTS; i++) {
             boots.remove(others.get(i));
         }
     }

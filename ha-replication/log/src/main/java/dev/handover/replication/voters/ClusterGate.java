@@ -96,7 +96,7 @@ final class ClusterGate {
     }
 
     /** One is enough to prevent a founding; the others are only named. */
-    private static final int MOST_DEPARTED_ORPHANS = 64;
+    private static final int MAX_DEPARTED_ORPHANS = 64;
 
     private final NodeId self;
     private final Voters setting;
@@ -200,7 +200,7 @@ final class ClusterGate {
     /** V16. With a new store, the operator has stopped the node so that the founding can proceed. */
     private void rememberOrphan(NodeId peer) {
         if (start != Start.NEW_STORE
-                && departedOrphans.size() < MOST_DEPARTED_ORPHANS
+                && departedOrphans.size() < MAX_DEPARTED_ORPHANS
                 && orphans().contains(peer)) {
             departedOrphans.add(peer);
         }

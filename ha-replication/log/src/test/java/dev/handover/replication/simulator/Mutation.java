@@ -545,7 +545,7 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "r23-flaps",
                     "gives it to one that fails each time as often as it comes back",
                     "Preference.java",
-                    "doublings = Math.min(doublings + 1, MOST_DOUBLINGS);",
+                    "doublings = Math.min(doublings + 1, MAX_DOUBLINGS);",
                     "doublings = 0;"),
             new Mutation(
                     "R23",
@@ -594,7 +594,7 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "r7-ready-wanders",
                     "gives the leadership away as fast each time, though every leader's state machine stands still",
                     "OwnApplier.java",
-                    "doublings = Math.min(doublings + 1, MOST_DOUBLINGS);",
+                    "doublings = Math.min(doublings + 1, MAX_DOUBLINGS);",
                     "doublings = 0;"),
             new Mutation(
                     "R25",

@@ -7,7 +7,7 @@ import java.util.List;
 
 /** The snapshots on one node's disk: a few complete ones, the newest of which may be damaged when the process starts next. */
 final class SimSnapshots {
-    private static final int MOST = 4;
+    private static final int MAX = 4;
 
     private final List<SimSnapshot> newestFirst = new ArrayList<>();
 
@@ -28,7 +28,7 @@ final class SimSnapshots {
         newestFirst.sort(
                 Comparator.comparingLong((SimSnapshot one) -> one.position().index())
                         .reversed());
-        while (newestFirst.size() > MOST) {
+        while (newestFirst.size() > MAX) {
             newestFirst.remove(newestFirst.size() - 1);
         }
     }

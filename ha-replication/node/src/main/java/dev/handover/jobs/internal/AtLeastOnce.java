@@ -12,7 +12,7 @@ import org.slf4j.Logger;
  */
 record AtLeastOnce(Job job, JobPlan plan, Duration window) implements RunPolicy {
     /** Number of failed attempts, including those that ended with their process, after which a run is given up. */
-    static final int MOST_ATTEMPTS = 10;
+    static final int MAX_ATTEMPTS = 10;
 
     private static final Logger LOG = Loggers.of(AtLeastOnce.class);
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(10);
@@ -28,7 +28,7 @@ record AtLeastOnce(Job job, JobPlan plan, Duration window) implements RunPolicy 
                         + " The pause before another one is {}",
                 job.name(),
                 progress.attempt(),
-                MOST_ATTEMPTS,
+                MAX_ATTEMPTS,
                 progress.position(),
                 JobPlan.text(pause));
         return progress.attempted(progress.attempt(), now.plus(pause));
@@ -47,7 +47,7 @@ record AtLeastOnce(Job job, JobPlan plan, Duration window) implements RunPolicy 
     }
 
     private static Duration pause(int attempt) {
-        Duration pause = FIRST_PAUSE.multipliedBy(1L << Math.max(0, Math.min(attempt - 1, MOST_ATTEMPTS)));
+        Duration pause = FIRST_PAUSE.multipliedBy(1L << Math.max(0, Math.min(attempt - 1, MAX_ATTEMPTS)));
         return pause.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : pause;
     }
 
@@ -58,7 +58,7 @@ record AtLeastOnce(Job job, JobPlan plan, Duration window) implements RunPolicy 
             return withoutLateRun(progress, isPaused, now);
         }
         boolean isLate = isLate(progress.position(), now);
-        if (!isLate && progress.attempt() < MOST_ATTEMPTS) {
+        if (!isLate && progress.attempt() < MAX_ATTEMPTS) {
             Instant latest = now.plus(pause(progress.attempt())); // the last leader's clock may have been ahead
             return retry.isAfter(latest) && progress.attempt() > 0
                     ? progress.attempted(progress.attempt(), latest)

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 /** Reads, watches and changes the {@link JobCatalog}. Nothing blocks. Any thread. */
 final class CatalogStore {
     private static final Logger LOG = Loggers.of(CatalogStore.class);
-    private static final int MOST_CONFLICTS = 20;
+    private static final int MAX_CONFLICTS = 20;
     private static final Duration MEMORY = Duration.ofHours(1);
 
     private final RecordStore records;
@@ -103,7 +103,7 @@ final class CatalogStore {
 
     /** Applies a change to the stored catalog. Fails with what the change throws, or with an {@link IOException}. */
     CompletableFuture<Void> change(UnaryOperator<JobCatalog> change) {
-        return change(change, MOST_CONFLICTS);
+        return change(change, MAX_CONFLICTS);
     }
 
     private CompletableFuture<Void> change(UnaryOperator<JobCatalog> change, int attempts) {

@@ -29,7 +29,7 @@ public final class CronExpressions {
     private static final Logger LOG = Loggers.of(CronExpressions.class);
 
     /** Ends the search for a time that summer time always skips. */
-    private static final int MOST_CHANGES = 100;
+    private static final int MAX_CHANGES = 100;
     /** The library refuses greater steps than these, by field. */
     private static final List<Integer> LONGEST_STEPS = List.of(59, 59, 23, 31, 12, 7);
 
@@ -165,7 +165,7 @@ public final class CronExpressions {
     private static @Nullable ZonedDateTime next(Times times, ZonedDateTime after) {
         ZoneRules rules = after.getZone().getRules();
         Instant first = after.toInstant().truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
-        for (int changes = 0; changes < MOST_CHANGES; changes++) {
+        for (int changes = 0; changes < MAX_CHANGES; changes++) {
             ZonedDateTime next = times.after(first.minusSeconds(1).atZone(rules.getOffset(first)));
             ZoneOffsetTransition change = rules.nextTransition(first);
             if (next == null || change == null || next.toInstant().isBefore(change.getInstant())) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * repeats its hour, the job is due the first time. A job with more than three times of day follows the clock.
  */
 public final class CronSchedule implements Schedule {
-    private static final int MOST_FIXED_TIMES = 3;
+    private static final int MAX_FIXED_TIMES = 3;
 
     private final String text;
     private final Function<ZonedDateTime, @Nullable ZonedDateTime> cron;
@@ -47,7 +47,7 @@ public final class CronSchedule implements Schedule {
     private static boolean hasManyTimesOfDay(Function<ZonedDateTime, @Nullable ZonedDateTime> cron) {
         ZonedDateTime first = cron.apply(Instant.EPOCH.minusSeconds(1).atZone(ZoneOffset.UTC));
         ZonedDateTime later = first;
-        for (int i = 0; i < MOST_FIXED_TIMES && later != null; i++) {
+        for (int i = 0; i < MAX_FIXED_TIMES && later != null; i++) {
             later = cron.apply(later.withSecond(59));
         }
         return first != null && later != null && later.toLocalDate().equals(first.toLocalDate());

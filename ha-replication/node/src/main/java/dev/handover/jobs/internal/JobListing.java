@@ -34,7 +34,7 @@ final class JobListing {
     /** Outlasts the day for which the alert rules remember a group. */
     private static final Duration REMOVED_FOR = Duration.ofDays(2);
     /** Leaves room for pauses and for further instances. */
-    private static final int MOST_BYTES = RecordStore.MAX_BYTES * 3 / 4;
+    private static final int MAX_BYTES = RecordStore.MAX_BYTES * 3 / 4;
 
     private final CatalogStore store;
     private final JobFleet fleet;
@@ -213,7 +213,7 @@ final class JobListing {
 
     private JobCatalog bounded(JobCatalog before, SortedMap<String, CatalogEntry> all) {
         JobCatalog catalog = new JobCatalog(all);
-        if (catalog.encode("").length > MOST_BYTES) {
+        if (catalog.encode("").length > MAX_BYTES) {
             all.values()
                     .removeIf(entry -> entry.pause() == null && entry.holders().isEmpty());
         }
@@ -221,7 +221,7 @@ final class JobListing {
         added.removeAll(before.entries().keySet());
         boolean wasFull = isFull;
         isFull = false;
-        while (!added.isEmpty() && catalog.encode("").length > MOST_BYTES) {
+        while (!added.isEmpty() && catalog.encode("").length > MAX_BYTES) {
             List<String> dropped = added.subList(added.size() * 9 / 10, added.size());
             dropped.forEach(all::remove);
             dropped.clear();

@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 /** The jobs of one node: its engine, and the threads for jobs in plain Java. Any thread. */
 public final class NodeJobs implements JobPort.Attachment {
     private static final Logger LOG = Loggers.of(NodeJobs.class);
-    private static final int MOST_THREADS = 10;
+    private static final int MAX_THREADS = 10;
     /** Operators and blue-green do not wait long for a transfer. */
     private static final Duration LONGEST_NOTICE = Duration.ofSeconds(5);
 
@@ -60,7 +60,7 @@ public final class NodeJobs implements JobPort.Attachment {
         environment = NodeEnvironments.of(node);
         engine = port.isClosed() ? new JobEngine(environment) : startEngine();
 
-        threads = environment.newPool("handover-" + node.id() + "-jobs", MOST_THREADS, Duration.ofSeconds(5));
+        threads = environment.newPool("handover-" + node.id() + "-jobs", MAX_THREADS, Duration.ofSeconds(5));
     }
 
     public static NodeJobs of(HaNode node) {

@@ -15,7 +15,7 @@ final class RecordWriter {
     /** Shortest time between two reports of failures, so that a flapping job costs no write for each tick. */
     private static final Duration NEWS_PERIOD = Duration.ofSeconds(10);
     /** Further failures in a row change nothing for operators, who see them a minute later. */
-    private static final int MOST_ANNOUNCED = 5;
+    private static final int MAX_ANNOUNCED = 5;
 
     private final ScheduleStore store;
     private final JobControls controls;
@@ -30,7 +30,7 @@ final class RecordWriter {
         this.store = store;
         this.controls = controls;
         this.environment = environment;
-        announcedFailures = Math.min(failures, MOST_ANNOUNCED);
+        announcedFailures = Math.min(failures, MAX_ANNOUNCED);
     }
 
     /** Returns whether the store is known to have a record of this term. */
@@ -44,7 +44,7 @@ final class RecordWriter {
             return;
         }
         hasStored = hasStored || (last != null && store.written().getNow(false));
-        int failures = Math.min(record.history().failures(), MOST_ANNOUNCED);
+        int failures = Math.min(record.history().failures(), MAX_ANNOUNCED);
         boolean becomesLong = record.leader().hasLongRun() && last != null && !last.showsRun();
         boolean isNews = (failures != announcedFailures && hasPassed(announcedNanos, NEWS_PERIOD))
                 || (becomesLong && hasPassed(announcedNanos, RecordView.LONGEST_AGE));

@@ -30,7 +30,7 @@ import org.slf4j.event.Level;
  */
 final class Resignation {
     private static final Logger LOG = Loggers.of(Resignation.class);
-    private static final int MOST_FAILURES = 3;
+    private static final int MAX_FAILURES = 3;
     private static final Duration LONGEST_STARVATION = Duration.ofSeconds(15);
     private static final Duration SHORTEST_TERM = Duration.ofSeconds(5);
     /** By then, a new leader has scheduled all jobs that it has. */
@@ -41,7 +41,7 @@ final class Resignation {
     /** Earlier transfers are forgotten after this time without one. */
     private static final Duration MEMORY = Duration.ofHours(6);
 
-    private static final int MOST_DOUBLINGS = 5;
+    private static final int MAX_DOUBLINGS = 5;
     private static final String STILL_RUNS =
             "a method under its name still runs. Jobs with names of their own move separately";
 
@@ -184,7 +184,7 @@ final class Resignation {
         }
         return schedules.stream()
                 .map(ScheduledRuns::job)
-                .filter(job -> job.ownFailures() >= MOST_FAILURES)
+                .filter(job -> job.ownFailures() >= MAX_FAILURES)
                 .map(job -> new Reason(job.id(), Cause.FAILS))
                 .findFirst()
                 .orElse(null);
@@ -244,7 +244,7 @@ final class Resignation {
         int recent = recentTransfers();
         Duration term = recent == 0
                 ? SHORTEST_TERM
-                : reason.cause.secondTerm.multipliedBy(1L << Math.min(recent - 1, MOST_DOUBLINGS));
+                : reason.cause.secondTerm.multipliedBy(1L << Math.min(recent - 1, MAX_DOUBLINGS));
         return (recent == 0 && reason.cause == Cause.UNSCHEDULED)
                 || (leadership.ledFor().compareTo(term) >= 0 && hasPassed(transferredNanos, term));
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param failures since the last success
  */
 record RunHistory(long serial, List<RunResult> runs, int failures, LastRun last) {
-    static final int MOST_RUNS = 10;
+    static final int MAX_RUNS = 10;
     static final RunHistory NONE = new RunHistory(0, List.of(), 0, LastRun.NONE);
 
     /** Exceeds the number of runs that a leader can have left unrecorded. */
@@ -23,11 +23,11 @@ record RunHistory(long serial, List<RunResult> runs, int failures, LastRun last)
     RunHistory with(RunResult result) {
         List<RunResult> all = new ArrayList<>(runs);
         all.add(0, result);
-        if (all.size() > MOST_RUNS) {
-            boolean keepsOldest = all.get(MOST_RUNS).outcome().isFailure()
-                    && all.stream().limit(MOST_RUNS).noneMatch(run -> run.outcome()
+        if (all.size() > MAX_RUNS) {
+            boolean keepsOldest = all.get(MAX_RUNS).outcome().isFailure()
+                    && all.stream().limit(MAX_RUNS).noneMatch(run -> run.outcome()
                             .isFailure());
-            all.remove(keepsOldest ? MOST_RUNS - 1 : MOST_RUNS);
+            all.remove(keepsOldest ? MAX_RUNS - 1 : MAX_RUNS);
         }
         int inARow = result.outcome().isFailure() ? Math.max(failures, failures + 1) : failures;
         return new RunHistory(
@@ -77,7 +77,7 @@ record RunHistory(long serial, List<RunResult> runs, int failures, LastRun last)
         return new RunHistory(
                 Long.parseLong(values.getOrDefault("serial", "0")),
                 RecordText.numbered(values, "run.").stream()
-                        .limit(MOST_RUNS)
+                        .limit(MAX_RUNS)
                         .map(RunResult::decode)
                         .toList(),
                 Integer.parseInt(values.getOrDefault("failures", "0")),

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 public record RunResult(
         Instant start, String instance, String version, Duration duration, Outcome outcome, String error) {
     /** Causes can form a circle. */
-    private static final int MOST_CAUSES = 20;
+    private static final int MAX_CAUSES = 20;
 
     /** The kinds of ends. */
     public enum Outcome {
@@ -50,7 +50,7 @@ public record RunResult(
     static String describe(Throwable thrown) {
         try {
             List<String> lines = Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
-                    .limit(MOST_CAUSES)
+                    .limit(MAX_CAUSES)
                     .dropWhile(e -> (e instanceof CompletionException || e instanceof UndeclaredThrowableException)
                             && e.getCause() != null)
                     .map(e -> RecordText.firstLine(Passwords.masked(e.toString())))

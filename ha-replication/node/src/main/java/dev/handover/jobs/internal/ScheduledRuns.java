@@ -417,7 +417,7 @@ final class ScheduledRuns implements DueRuns {
                         "{}: attempt {} of {} for the run of {} has failed",
                         job.name(),
                         tick.attempt(),
-                        AtLeastOnce.MOST_ATTEMPTS,
+                        AtLeastOnce.MAX_ATTEMPTS,
                         tick.due(),
                         e);
             }

@@ -20,7 +20,7 @@ final class BreakerEpisodes {
     /** Exceeds the minute for which Resilience4j's default breaker stays open after one short outage. */
     private static final Duration LONGEST = Duration.ofSeconds(90);
     /** Limits the size of a report. */
-    private static final int MOST = 32;
+    private static final int MAX = 32;
 
     private record Episode(long firstOpenNanos, long lastOpenNanos) {
         long millis() {
@@ -45,7 +45,7 @@ final class BreakerEpisodes {
         episodes.values().removeIf(episode -> now - episode.lastOpenNanos > recoveryNanos);
         Map<String, Long> lengths = new TreeMap<>();
         episodes.entrySet().stream()
-                .limit(MOST)
+                .limit(MAX)
                 .forEach(one -> lengths.put(one.getKey(), one.getValue().millis()));
         return lengths;
     }

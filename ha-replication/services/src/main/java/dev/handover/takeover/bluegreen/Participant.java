@@ -35,7 +35,7 @@ final class Participant {
     /** Number of unanswered requests from which an operation hangs. */
     private static final int SEVERAL = 3;
     /** Limits the size of a report. */
-    private static final int MOST_OPERATIONS = 32;
+    private static final int MAX_OPERATIONS = 32;
 
     private final Instance instance;
     private final HookThread hooks;
@@ -433,7 +433,7 @@ final class Participant {
                     .filter(operation -> operation.getValue() >= least)
                     .map(operation -> operation.getKey().replace(',', ';')) // a report separates them by commas
                     .sorted()
-                    .limit(MOST_OPERATIONS)
+                    .limit(MAX_OPERATIONS)
                     .toList();
         } catch (RuntimeException e) {
             LOG.warn("{} the application's hook overdueRequests failed; none is counted", instance.label(), e);

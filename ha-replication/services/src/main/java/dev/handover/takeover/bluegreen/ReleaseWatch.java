@@ -170,7 +170,7 @@ final class ReleaseWatch {
         Map<String, Baseline> before = new TreeMap<>();
         Map<String, Outcomes> declared = new TreeMap<>();
         names.stream()
-                .limit(SignalCounters.MOST_ROUTES + SignalCounters.MOST_JOBS)
+                .limit(SignalCounters.MAX_ROUTES + SignalCounters.MAX_JOBS)
                 .forEach(signal -> {
                     before.put(signal, old.before(signal));
                     declared.put(signal, Outcomes.NONE);

@@ -13,9 +13,9 @@ import java.util.stream.IntStream;
 /** Counts the outcomes of a bounded number of signals. Counting a known signal takes no lock. Any thread. */
 final class SignalCounters {
     /** These limits keep a report within the size of a record. */
-    static final int MOST_ROUTES = 400;
+    static final int MAX_ROUTES = 400;
 
-    static final int MOST_JOBS = 100;
+    static final int MAX_JOBS = 100;
     private static final int LONGEST_NAME = 100;
 
     /** Length of a slice outside the bake time. */
@@ -68,7 +68,7 @@ final class SignalCounters {
     }
 
     private boolean hasRoomFor(String name) {
-        return Signals.isJob(name) ? jobs < MOST_JOBS : routes < MOST_ROUTES;
+        return Signals.isJob(name) ? jobs < MAX_JOBS : routes < MAX_ROUTES;
     }
 
     private synchronized SignalHistory add(String name) {

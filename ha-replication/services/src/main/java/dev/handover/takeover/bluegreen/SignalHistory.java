@@ -17,7 +17,7 @@ import java.util.function.ToLongFunction;
 final class SignalHistory {
     static final Duration MINUTE = Duration.ofMinutes(1);
 
-    private static final int MOST_SLICES = 180;
+    private static final int MAX_SLICES = 180;
     /** Older slices are kept only as far as a rare signal needs them for {@link Series#RELIABLE_COUNT} outcomes. */
     private static final Duration RECENT = Duration.ofHours(1);
 
@@ -114,7 +114,7 @@ final class SignalHistory {
         closed = closed.plus(slice.outcomes);
         kept += slice.outcomes.admitted();
         slicesSinceMark = Math.min(Slice.WINDOW, slicesSinceMark + 1);
-        while (past.size() > MOST_SLICES
+        while (past.size() > MAX_SLICES
                 || (now - past.getLast().endNanos > RECENT.toNanos()
                         && kept - past.getLast().outcomes.admitted() >= Series.RELIABLE_COUNT)) {
             kept -= past.removeLast().outcomes.admitted();

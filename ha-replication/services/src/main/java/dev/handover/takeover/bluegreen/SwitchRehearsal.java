@@ -29,7 +29,7 @@ final class SwitchRehearsal {
     private static final NodeId BLUE = NodeId.of("rehearsal-blue");
     private static final NodeId GREEN = NodeId.of("rehearsal-green");
     private static final SwitchPlan PLAN = SwitchPlan.to("green").withBakeTime(Duration.ofSeconds(1));
-    private static final int MOST_STEPS = 20;
+    private static final int MAX_STEPS = 20;
     private static final int REQUESTS = 100;
 
     private final SwitchCore core = new SwitchCore(ThresholdAnalysis.defaults());
@@ -68,7 +68,7 @@ final class SwitchRehearsal {
         record = SwitchCore.open("rehearsal", record, PLAN, "none", evidence(Task.NONE));
         for (Switching open = record.open(); open != null; open = record.open()) {
             steps.add(open.step());
-            if (steps.size() > MOST_STEPS) {
+            if (steps.size() > MAX_STEPS) {
                 throw new IllegalStateException("the warm-up for a switch does not end: " + steps);
             }
             if (back && open.step() == SwitchStep.BAKE) {

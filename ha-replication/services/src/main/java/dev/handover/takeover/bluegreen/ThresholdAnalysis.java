@@ -30,7 +30,7 @@ public record ThresholdAnalysis(
         long minRequests, double errorMargin, double medianFactor, double tailFactor, Duration slack)
         implements SwitchAnalysis {
     /** Largest allowance for a short sample of the old version. */
-    private static final double MOST_DOUBT = 0.05;
+    private static final double MAX_DOUBT = 0.05;
 
     /** Checks the numbers. */
     public ThresholdAnalysis {
@@ -96,7 +96,7 @@ public record ThresholdAnalysis(
 
     private double allowedErrors(TrafficSample before) {
         double doubt = SequentialTest.upperBound(before.errors(), before.requests()) - before.errorRate();
-        return before.errorRate() + Math.min(doubt, MOST_DOUBT) + errorMargin;
+        return before.errorRate() + Math.min(doubt, MAX_DOUBT) + errorMargin;
     }
 
     /**

@@ -20,7 +20,7 @@ final class MoveBackoff {
     /** Number of transfers without a wait. They allow for an instance that has come, gone, and come back. */
     private static final int FREE = 2;
 
-    private static final int MOST_DOUBLINGS = 20;
+    private static final int MAX_DOUBLINGS = 20;
     private static final int MEMORY = 16;
 
     private static final class Given {
@@ -64,6 +64,6 @@ final class MoveBackoff {
     }
 
     private static long waitNanos(Given before) {
-        return FIRST_NANOS << Math.min(MOST_DOUBLINGS, Math.max(0, before.times - FREE));
+        return FIRST_NANOS << Math.min(MAX_DOUBLINGS, Math.max(0, before.times - FREE));
     }
 }

@@ -121,7 +121,7 @@ class ComparisonTest {
         }
         InstanceReport report = trial.report("blue", trial.old, TrafficSample.none(), trial.old.baseline(), 1);
 
-        assertThat(report.signals().since()).hasSize(SignalCounters.MOST_ROUTES + SignalCounters.MOST_JOBS + 1);
+        assertThat(report.signals().since()).hasSize(SignalCounters.MAX_ROUTES + SignalCounters.MAX_JOBS + 1);
         assertThat(report.encode().length).isLessThan(RecordStore.MAX_BYTES * 3 / 4);
         assertThat(InstanceReport.decode(report.encode())).isEqualTo(report);
     }

@@ -51,7 +51,7 @@ class SwitchCoreModelTest {
     private static final List<NodeId> NODES = List.of(NodeId.of("b1"), NodeId.of("b2"), NodeId.of("g1"));
     private static final NodeId GREEN = NODES.get(2);
     private static final UUID SAME = new UUID(0, 7);
-    private static final int MOST_DEATHS = Repetitions.of(1, 2);
+    private static final int MAX_DEATHS = Repetitions.of(1, 2);
     private static final Map<SwitchStep, Set<SwitchStep>> WAYS = ways();
 
     /** A proposal that has not reached the store: the version it expects, and what would be stored. */
@@ -144,7 +144,7 @@ class SwitchCoreModelTest {
                     }
                 }
             }
-            if (world.deaths() < MOST_DEATHS && world.alive().size() > 1) {
+            if (world.deaths() < MAX_DEATHS && world.alive().size() > 1) {
                 died(world, node, next);
             }
         }

@@ -81,7 +81,7 @@ class PartitionsTest {
                 .mapToLong(one -> one.partitions().balance().refused())
                 .sum();
         assertThat(instances.moved()).as("6 to b, then 4 to c").isBetween(10L, 10L + refused);
-        assertThat(instances.mostAtATime).as("moves at a time").hasValueLessThanOrEqualTo(2);
+        assertThat(instances.maxAtATime).as("moves at a time").hasValueLessThanOrEqualTo(2);
         for (int i = 0; i < 100; i++) { // any key, anywhere
             String key = "k" + i;
             Partitions asked =
@@ -279,7 +279,7 @@ class PartitionsTest {
         instances.awaitLoad(Map.of("b", 6, "c", 6));
         instances.awaitSettled();
         assertThat(instances.moved() - movedBefore).as("4 of a").isGreaterThanOrEqualTo(4);
-        assertThat(instances.mostAtATime).as("moves at a time").hasValueLessThanOrEqualTo(2);
+        assertThat(instances.maxAtATime).as("moves at a time").hasValueLessThanOrEqualTo(2);
         assertThat(instances.running.get("b").partitions().balance().draining()).containsExactly(NodeId.of("a"));
         assertThat(a.partitions().submit("k", bytes("k")).get(20, TimeUnit.SECONDS))
                 .as("it serves on")

@@ -37,7 +37,7 @@ final class TestInstances implements AutoCloseable {
     final Map<String, One> running = new TreeMap<>();
     Consumer<Partitions.Builder> settings = builder -> {};
     /** Most transfers that one instance had under way at the same time. */
-    final AtomicInteger mostAtATime = new AtomicInteger();
+    final AtomicInteger maxAtATime = new AtomicInteger();
 
     int count = 12;
 
@@ -86,7 +86,7 @@ final class TestInstances implements AutoCloseable {
                 if (step.step().isLast()) {
                     underWay.remove(step.group());
                 } else if (underWay.add(step.group())) {
-                    mostAtATime.accumulateAndGet(underWay.size(), Math::max);
+                    maxAtATime.accumulateAndGet(underWay.size(), Math::max);
                 }
             }
         });

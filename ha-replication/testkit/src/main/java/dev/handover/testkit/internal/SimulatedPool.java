@@ -15,16 +15,16 @@ final class SimulatedPool extends AbstractExecutorService {
 
     private final SimulatedProcess process;
     private final String name;
-    private final int mostThreads;
+    private final int maxThreads;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final List<SimulatedThread> threads = new ArrayList<>();
     private final CompletableFuture<Boolean> terminated = new CompletableFuture<>();
     private boolean shutDown;
 
-    SimulatedPool(SimulatedProcess process, String name, int mostThreads) {
+    SimulatedPool(SimulatedProcess process, String name, int maxThreads) {
         this.process = process;
         this.name = name;
-        this.mostThreads = mostThreads;
+        this.maxThreads = maxThreads;
     }
 
     @Override
@@ -33,7 +33,7 @@ final class SimulatedPool extends AbstractExecutorService {
             throw new RejectedExecutionException("pool " + name + " was shut down");
         }
         tasks.add(task);
-        if (threads.size() < mostThreads) {
+        if (threads.size() < maxThreads) {
             SimulatedThread thread = process.newLoop(name, this::turn);
             threads.add(thread);
             thread.start();

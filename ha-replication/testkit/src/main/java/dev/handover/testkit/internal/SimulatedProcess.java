@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatedProcess implements Environment {
 
     /** A thread that reads the clock this often in one step waits for the time to pass, which it then does. */
-    private static final int MOST_READINGS = 200_000;
+    private static final int MAX_READINGS = 200_000;
 
     private static final long BEGINNING_MILLIS = Simulator.BEGINNING.toEpochMilli();
 
@@ -197,7 +197,7 @@ public final class SimulatedProcess implements Environment {
         if (readInStep != simulator.steps()) {
             readInStep = simulator.steps();
             readings = 0;
-        } else if (++readings > MOST_READINGS) {
+        } else if (++readings > MAX_READINGS) {
             simulator.sleep(Duration.ofMillis(10));
         }
         return simulator.nowNanos();
@@ -243,8 +243,8 @@ public final class SimulatedProcess implements Environment {
     }
 
     @Override
-    public ExecutorService newPool(String threadName, int mostThreads, Duration idle) {
-        return new SimulatedPool(this, threadName, mostThreads);
+    public ExecutorService newPool(String threadName, int maxThreads, Duration idle) {
+        return new SimulatedPool(this, threadName, maxThreads);
     }
 
     @Override

@@ -31,9 +31,9 @@ public final class Simulator implements AutoCloseable {
     private static final Duration LONGEST_WAIT = Duration.ofHours(1);
 
     /** A thread of a killed process that catches this number of errors is left waiting for ever. */
-    private static final int MOST_REFUSED_WAITS = 100;
+    private static final int MAX_REFUSED_WAITS = 100;
 
-    private static final long LEAST_LATENCY_NANOS = 2_000;
+    private static final long MIN_LATENCY_NANOS = 2_000;
     private static final int LATENCY_NANOS = 1 << 16;
     private static final long LONGEST_NANOS = Long.MAX_VALUE / 4;
     private static final Runnable NOTHING = () -> {};
@@ -208,7 +208,7 @@ public final class Simulator implements AutoCloseable {
         checkCaller();
         if (nanos < LONGEST_NANOS) {
             long bits = latencies.nextLong();
-            long latency = LEAST_LATENCY_NANOS + (bits & (LATENCY_NANOS - 1));
+            long latency = MIN_LATENCY_NANOS + (bits & (LATENCY_NANOS - 1));
             if (longestLatencyNanos > 0 && bits >>> 58 == 0) {
                 latency += latencies.nextLong(longestLatencyNanos);
             }
@@ -229,7 +229,7 @@ public final class Simulator implements AutoCloseable {
         if (thread.process.isAlive()) {
             schedule(thread, nanos);
             yieldFrom(thread, monitor, NOTHING);
-        } else if (++thread.refusedWaits > MOST_REFUSED_WAITS) {
+        } else if (++thread.refusedWaits > MAX_REFUSED_WAITS) {
             thread.process.ended(thread);
             yieldFrom(thread, monitor, NOTHING);
         }

@@ -38,11 +38,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class CacheEvictions {
     /** Beyond this many keys, the whole cache is cleared instead. */
-    static final int MOST_PENDING = 10_000;
+    static final int MAX_PENDING = 10_000;
 
     private static final String STAMPS = "handover.evictions";
 
-    private static final int MOST_IN_A_COMMAND = 128;
+    private static final int MAX_IN_A_COMMAND = 128;
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Environment environment;
@@ -74,7 +74,7 @@ final class CacheEvictions {
         this.shared = shared;
         this.map = map;
         access = SharedAccess.of(shared);
-        stamps = shared.cache(STAMPS, SharedCacheManager.BYTES, StampTrimmer.MOST_BYTES);
+        stamps = shared.cache(STAMPS, SharedCacheManager.BYTES, StampTrimmer.MAX_BYTES);
         trimmer = new StampTrimmer(shared, stamps);
         prefix = name + "/";
         index = new KeyIndex(access, map, stamps, prefix, codec);
@@ -287,9 +287,9 @@ final class CacheEvictions {
     }
 
     private <T> void inBatches(List<T> all, Consumer<List<T>> command) {
-        for (int from = 0; from < all.size(); from += MOST_IN_A_COMMAND) {
+        for (int from = 0; from < all.size(); from += MAX_IN_A_COMMAND) {
             trimmer.trim();
-            command.accept(all.subList(from, Math.min(all.size(), from + MOST_IN_A_COMMAND)));
+            command.accept(all.subList(from, Math.min(all.size(), from + MAX_IN_A_COMMAND)));
         }
         access.awaitOwnChanges();
     }
@@ -309,7 +309,7 @@ final class CacheEvictions {
     // ---- in the background
 
     void evictLater(Key key) {
-        if (pending.size() >= MOST_PENDING) {
+        if (pending.size() >= MAX_PENDING) {
             clearLater();
         } else {
             pending.put(key, new Object());

@@ -70,7 +70,7 @@ final class CacheTransaction implements TransactionSynchronization {
             evictions.evictAll(List.of(key));
             evicted(key);
         }
-        if (value != null && bytes + value.length <= CacheWrites.MOST_PENDING_BYTES) {
+        if (value != null && bytes + value.length <= CacheWrites.MAX_PENDING_BYTES) {
             bytes += value.length + key.size();
             evicted.remove(key);
             puts.put(key, new Put(evictions.see(key), value));
@@ -81,7 +81,7 @@ final class CacheTransaction implements TransactionSynchronization {
 
     void evicted(Key key) {
         puts.remove(key);
-        if (evicted.size() < CacheEvictions.MOST_PENDING) {
+        if (evicted.size() < CacheEvictions.MAX_PENDING) {
             evicted.add(key);
         } else {
             isCleared = true;

@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class CacheWrites {
     /** Bounds the values for which no caller waits. */
-    static final int MOST_PENDING_BYTES = 4 << 20;
+    static final int MAX_PENDING_BYTES = 4 << 20;
 
     /** A delayed put is repeated if the eviction of another key was faster. */
-    private static final int MOST_ATTEMPTS = 8;
+    private static final int MAX_ATTEMPTS = 8;
 
     private static final int THREADS = 8;
-    private static final int LEAST_COUNTED_BYTES = 4 << 10;
+    private static final int MIN_COUNTED_BYTES = 4 << 10;
 
     private final SharedAccess access;
     private final SharedMap<String, byte[]> map;
@@ -37,7 +37,7 @@ final class CacheWrites {
     private final @Nullable Duration timeToLive;
     private final FailureLog log;
     private final Executor threads;
-    private final Semaphore pendingBytes = new Semaphore(MOST_PENDING_BYTES);
+    private final Semaphore pendingBytes = new Semaphore(MAX_PENDING_BYTES);
     /** While the group fails, only the holder waits for it, so that misses do not tie up all request threads. */
     private final Semaphore probe = new Semaphore(1);
 
@@ -145,7 +145,7 @@ final class CacheWrites {
 
     private boolean commitIfStill(Seen first, byte[] value) {
         Seen seen = first;
-        for (int attempt = 0; seen != null && attempt < MOST_ATTEMPTS; attempt++) {
+        for (int attempt = 0; seen != null && attempt < MAX_ATTEMPTS; attempt++) {
             if (commit(evictions.ifStill(seen), seen.key(), seen.name(), value)) {
                 return true;
             }
@@ -203,7 +203,7 @@ final class CacheWrites {
 
     /** Runs the task for a value on another thread. Returns false, and logs why, if it does not. */
     boolean later(byte[] value, Runnable task) {
-        int counted = Math.min(Math.max(value.length, LEAST_COUNTED_BYTES), MOST_PENDING_BYTES);
+        int counted = Math.min(Math.max(value.length, MIN_COUNTED_BYTES), MAX_PENDING_BYTES);
         if (!pendingBytes.tryAcquire(counted)) {
             log.report(new OverloadedException("too many earlier values still wait for the group"));
             return false;

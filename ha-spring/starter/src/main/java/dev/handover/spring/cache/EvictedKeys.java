@@ -37,7 +37,7 @@ final class EvictedKeys {
     private static final String NAME = "handover.evicted-keys";
     private static final long BYTES = 2 << 20;
     /** Keeps a command with many keys below the limit of its size. */
-    private static final int MOST_BYTES_IN_A_COMMAND = 128 << 10;
+    private static final int MAX_BYTES_IN_A_COMMAND = 128 << 10;
     /** The name of the record that is written into an empty cache. */
     private static final String FIRST = "first";
 
@@ -94,7 +94,7 @@ final class EvictedKeys {
                 ByteBuffer.allocate(Integer.BYTES).putInt(keys.size()).array());
         for (int i = 0; i < keys.size(); i++) {
             byte[] key = keys.get(i).encoded();
-            if (key != null && key.length <= MOST_BYTES_IN_A_COMMAND / keys.size()) {
+            if (key != null && key.length <= MAX_BYTES_IN_A_COMMAND / keys.size()) {
                 eviction.put(records, id + i, key);
             }
         }

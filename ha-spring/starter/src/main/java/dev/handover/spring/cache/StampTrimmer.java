@@ -21,7 +21,7 @@ import org.slf4j.Logger;
  */
 final class StampTrimmer {
     /** The size of the cache of stamps. It has room for those that arrive during a removal. */
-    static final long MOST_BYTES = 4 << 20;
+    static final long MAX_BYTES = 4 << 20;
 
     private static final Logger LOG = Loggers.of(StampTrimmer.class);
 
@@ -30,9 +30,9 @@ final class StampTrimmer {
 
     private static final long TRIMMED_FROM_BYTES = KEPT_BYTES + (512 << 10);
     /** Further anchors count as stamps, so that they cannot take all the room. */
-    private static final int MOST_ANCHORS = 1000;
+    private static final int MAX_ANCHORS = 1000;
 
-    private static final int MOST_IN_A_COMMAND = 128;
+    private static final int MAX_IN_A_COMMAND = 128;
 
     private record Stamp(String name, byte[] value, long version) {}
 
@@ -79,11 +79,11 @@ final class StampTrimmer {
         List<SharedTransaction> removals = new ArrayList<>();
         int removed = 0;
         for (Stamp stamp : all.subList(0, (int) (all.size() * (bytes - KEPT_BYTES) / bytes))) {
-            if (stamp.name.endsWith(EntryFormat.ANCHOR) && anchors.size() < MOST_ANCHORS) {
+            if (stamp.name.endsWith(EntryFormat.ANCHOR) && anchors.size() < MAX_ANCHORS) {
                 anchors.add(stamp.name);
                 continue;
             }
-            if (removed++ % MOST_IN_A_COMMAND == 0) {
+            if (removed++ % MAX_IN_A_COMMAND == 0) {
                 removals.add(shared.transaction());
             }
             SharedTransaction removal = removals.get(removals.size() - 1);

@@ -30,7 +30,7 @@ import org.springframework.util.ReflectionUtils;
 final class StoredHashes {
     private static final Logger LOG = Loggers.of(StoredHashes.class);
     private static final Set<Class<?>> NUMBERS = Set.of(int.class, long.class, Integer.class, Long.class);
-    private static final int MOST_PARTS = 10_000;
+    private static final int MAX_PARTS = 10_000;
 
     /** The fields from which a class may compute its hash code, except those that the JDK declares. */
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
@@ -67,7 +67,7 @@ final class StoredHashes {
             for (int i = 0; i < parts.size(); i++) {
                 Object part = parts.get(i);
                 if (part != null && visited.add(part)) {
-                    if (i > MOST_PARTS || storesHash(part)) {
+                    if (i > MAX_PARTS || storesHash(part)) {
                         return true;
                     }
                     addParts(part, parts);

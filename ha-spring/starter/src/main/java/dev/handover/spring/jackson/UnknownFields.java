@@ -12,7 +12,7 @@ import tools.jackson.databind.deser.DeserializationProblemHandler;
 /** Warns of stored fields that this release drops, once for each. Any thread. */
 final class UnknownFields extends DeserializationProblemHandler {
     private static final Logger LOG = Loggers.of("dev.handover.spring.jackson.JacksonCodec");
-    private static final int MOST_NAMES = 1000;
+    private static final int MAX_NAMES = 1000;
 
     private final ObjectMapper mapper;
     private final Set<String> seen;
@@ -27,7 +27,7 @@ final class UnknownFields extends DeserializationProblemHandler {
     public boolean handleUnknownProperty(
             DeserializationContext context, JsonParser parser, ValueDeserializer<?> reader, Object owner, String name) {
         Class<?> type = owner instanceof Class<?> named ? named : owner.getClass();
-        if (seen.size() < MOST_NAMES
+        if (seen.size() < MAX_NAMES
                 && seen.add(type.getName() + "." + name)
                 && !ValueShapes.properties(mapper, type).contains(name)) { // one with only a getter is written again
             LOG.warn(

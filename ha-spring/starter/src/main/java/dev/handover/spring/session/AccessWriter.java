@@ -16,7 +16,7 @@ import org.slf4j.Logger;
  * Writes last accesses in the background. A write that fails is repeated until it succeeds or its session has ended.
  */
 final class AccessWriter implements AutoCloseable {
-    static final int MOST_PENDING = 10_000;
+    static final int MAX_PENDING = 10_000;
 
     private static final Logger LOG = Loggers.of(AccessWriter.class);
     private static final int THREADS = 8;
@@ -41,7 +41,7 @@ final class AccessWriter implements AutoCloseable {
 
     /** Never waits. Returns false if the caller has to write the access itself, because too many are pending. */
     synchronized boolean offer(String id, Access access) {
-        if (closed || pending.size() >= MOST_PENDING && !pending.containsKey(id)) {
+        if (closed || pending.size() >= MAX_PENDING && !pending.containsKey(id)) {
             return false;
         }
         if (pending.put(id, access) == null) {

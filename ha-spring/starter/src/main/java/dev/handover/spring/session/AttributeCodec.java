@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 /** Encodes attributes, and takes one that cannot be decoded for absent, so that its user can continue. */
 final class AttributeCodec {
     private static final Logger LOG = Loggers.of(AttributeCodec.class);
-    private static final int MOST_NAMES = 100;
+    private static final int MAX_NAMES = 100;
 
     private final Codec<Object> codec;
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
@@ -50,7 +50,7 @@ final class AttributeCodec {
         if (baseline != null) {
             return Arrays.equals(now, baseline);
         }
-        if (unstable.size() < MOST_NAMES) {
+        if (unstable.size() < MAX_NAMES) {
             unstable.add(name);
         }
         Object again = decodeOrNull(name, stored);
@@ -71,7 +71,7 @@ final class AttributeCodec {
         try {
             return codec.decode(bytes.clone());
         } catch (IOException | RuntimeException | LinkageError e) {
-            if (reported.size() < MOST_NAMES && reported.add(name)) {
+            if (reported.size() < MAX_NAMES && reported.add(name)) {
                 LOG.warn(
                         "The attribute '{}' of an HTTP session cannot be read, and counts as absent until it is set"
                                 + " again. This is logged once for each name: {}",

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PrincipalIndex {
     private static final List<String> BUCKETS = buckets();
-    private static final int MOST_PRUNED = 16;
+    private static final int MAX_PRUNED = 16;
 
     private final SharedMap<String, SortedMap<String, Long>> index;
     private final SharedMap<String, StoredSession> sessions;
@@ -108,7 +108,7 @@ final class PrincipalIndex {
         Map<String, StoredSession> living = sessions.view(Consistency.LOCAL);
         List<String> ended = members.keySet().stream()
                 .filter(key -> !living.containsKey(key))
-                .limit(MOST_PRUNED)
+                .limit(MAX_PRUNED)
                 .toList();
         for (String key : ended) {
             transaction.ifAbsent(sessions, key);

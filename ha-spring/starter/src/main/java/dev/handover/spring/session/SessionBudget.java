@@ -29,7 +29,7 @@ final class SessionBudget {
     /** This part of the budget is kept free in a state that other maps fill, for writes that are under way. */
     private static final int SLACK_PART = 32;
 
-    private static final int MOST_IN_A_COMMAND = 256;
+    private static final int MAX_IN_A_COMMAND = 256;
     private static final int ATTEMPTS = 3;
     /** A session whose client has never returned is probably a crawler's, and ends this many times sooner. */
     private static final int UNUSED_WEIGHT = 8;
@@ -135,8 +135,8 @@ final class SessionBudget {
         while (count < candidates.size() && bytes < wanted) {
             bytes += candidates.get(count++).bytes;
         }
-        for (int from = 0; from < count; from += MOST_IN_A_COMMAND) {
-            remove(candidates.subList(from, Math.min(count, from + MOST_IN_A_COMMAND)));
+        for (int from = 0; from < count; from += MAX_IN_A_COMMAND) {
+            remove(candidates.subList(from, Math.min(count, from + MAX_IN_A_COMMAND)));
         }
         access.awaitOwnChanges();
         long now = environment.nanoTime();

@@ -26,7 +26,7 @@ import org.springframework.session.events.SessionExpiredEvent;
  */
 final class SessionEvents implements AutoCloseable {
     private static final Logger LOG = Loggers.of(SharedSessionRepository.class);
-    private static final int MOST_REMEMBERED = 20_000;
+    private static final int MAX_REMEMBERED = 20_000;
     /** By this much, an instance's estimate of the log's time may be behind. */
     private static final long LAG_MILLIS = 1000;
 
@@ -63,7 +63,7 @@ final class SessionEvents implements AutoCloseable {
         Happening happening = new Happening(id, ends);
         synchronized (claimed) {
             boolean isFirst = claimed.add(happening);
-            if (claimed.size() > MOST_REMEMBERED) {
+            if (claimed.size() > MAX_REMEMBERED) {
                 claimed.remove(claimed.iterator().next());
             }
             return isFirst;

@@ -33,7 +33,7 @@ final class SessionStore {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private static final long LONGEST_PAUSE_MILLIS = 64;
-    private static final int MOST_SEARCHES = 100;
+    private static final int MAX_SEARCHES = 100;
 
     private enum Outcome {
         DONE,
@@ -66,7 +66,7 @@ final class SessionStore {
     List<StoredSession> findAll(String principal) {
         Map<String, StoredSession> found = new HashMap<>();
         Set<String> seen = new HashSet<>();
-        for (int search = 0; search < MOST_SEARCHES; search++) {
+        for (int search = 0; search < MAX_SEARCHES; search++) {
             SortedSet<String> keys = index.keysOf(principal);
             Map<String, StoredSession> later = sessions.view(Consistency.LOCAL);
             boolean complete = true;
@@ -85,7 +85,7 @@ final class SessionStore {
             }
         }
         throw new OverloadedException(
-                "sessions of a principal have ended during each of " + MOST_SEARCHES + " searches; try again");
+                "sessions of a principal have ended during each of " + MAX_SEARCHES + " searches; try again");
     }
 
     /** Stores the change, and returns true; or returns false, because the session was deleted or has expired. */

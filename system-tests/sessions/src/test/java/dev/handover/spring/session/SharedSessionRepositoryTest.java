@@ -378,7 +378,7 @@ class SharedSessionRepositoryTest {
         SessionClock clock = new SessionClock(b.process, cluster.log("node-2"));
         AccessWriter writer = new AccessWriter(
                 b.process, new SessionStore(b.process, b.shared, clock, new SessionBudget(b.process, b.shared, clock)));
-        for (int i = 0; i < AccessWriter.MOST_PENDING; i++) {
+        for (int i = 0; i < AccessWriter.MAX_PENDING; i++) {
             assertThat(writer.offer("id-" + i, clock.access(clock.now()))).isTrue();
         }
         assertThat(writer.offer("id-0", clock.access(clock.now()))).isTrue();

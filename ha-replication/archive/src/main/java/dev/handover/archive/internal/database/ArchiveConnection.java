@@ -35,7 +35,7 @@ final class ArchiveConnection {
     private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final long CHECK_MILLIS = 500;
-    private static final int MOST_WORKERS = 3;
+    private static final int MAX_WORKERS = 3;
     /** The connection is returned when the configuration store has had none for this time. */
     private static final long YIELD_NANOS = TimeUnit.SECONDS.toNanos(15);
 
@@ -207,7 +207,7 @@ final class ArchiveConnection {
             slowNanos = now;
         }
         workers.removeIf(one -> !one.thread.isAlive());
-        if (now - waitingNanos >= overdueNanos && workers.size() < MOST_WORKERS) {
+        if (now - waitingNanos >= overdueNanos && workers.size() < MAX_WORKERS) {
             waitingNanos = now;
             ArchiveWorker substitute = worker.substitute(request);
             substitute.thread.start();

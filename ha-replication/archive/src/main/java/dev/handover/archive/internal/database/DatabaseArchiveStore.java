@@ -48,7 +48,7 @@ public final class DatabaseArchiveStore implements NewestStateStore, Environment
     private static final int PARTS_PER_DELETE = 32;
     private static final long ABANDONED_MILLIS = TimeUnit.MINUTES.toMillis(2);
 
-    private static final int MOST_UNCONFIRMED = 1_000;
+    private static final int MAX_UNCONFIRMED = 1_000;
 
     private final Environment environment;
     private final String cluster;
@@ -119,7 +119,7 @@ public final class DatabaseArchiveStore implements NewestStateStore, Environment
 
     private synchronized void doubt(String name) {
         unconfirmed.add(name);
-        if (unconfirmed.size() > MOST_UNCONFIRMED) {
+        if (unconfirmed.size() > MAX_UNCONFIRMED) {
             unconfirmed.remove(unconfirmed.iterator().next());
         }
     }

@@ -58,7 +58,7 @@ public record ArchiveHeader(
         int generation) {
     static final int FORMAT = 1;
     private static final byte[] MAGIC = "HAarchiv".getBytes(StandardCharsets.US_ASCII);
-    private static final int MOST = 64 << 10;
+    private static final int MAX = 64 << 10;
 
     public ArchiveHeader {
         if ((kind == Kind.SNAPSHOT) != (snapshot != null)) {
@@ -171,7 +171,7 @@ public record ArchiveHeader(
             throw new IOException("it has format " + format + ", and this release reads up to " + FORMAT
                     + ": a later release wrote it, or byte 8 was changed. Use the later release");
         }
-        if (length < 0 || length > MOST) {
+        if (length < 0 || length > MAX) {
             throw new IOException("its header does not verify: it is said to have " + length + " bytes");
         }
         byte[] rest = in.readNBytes(length + Integer.BYTES);

@@ -45,7 +45,7 @@ public final class ArchiveHistory {
      * A new snapshot is needed when the log after the last one is larger than both that snapshot and this limit, in
      * bytes.
      */
-    private static final long LEAST_LOG = 64L << 20;
+    private static final long MIN_LOG = 64L << 20;
 
     private static final long LONGEST_MILLIS = TimeUnit.DAYS.toMillis(1);
 
@@ -315,7 +315,7 @@ public final class ArchiveHistory {
                 fromMillis = Math.min(fromMillis, log.name().timeMillis());
             }
         }
-        long least = Math.max(LEAST_LOG, last == null ? 0 : last.getValue().bytes());
+        long least = Math.max(MIN_LOG, last == null ? 0 : last.getValue().bytes());
         return position.index() > from && (bytes >= least || position.timestamp() - fromMillis >= LONGEST_MILLIS);
     }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * allocating new ones all the time would keep the garbage collector busy. Any thread.
  */
 public final class ArchiveMemory {
-    private static final long MOST = 64L << 20;
+    private static final long MAX = 64L << 20;
     /** The memory is at most the heap size divided by this number. */
     private static final int SHARE = 16;
 
@@ -27,8 +27,8 @@ public final class ArchiveMemory {
         static Limit of(Environment environment) {
             return new Limit(
                     environment == Environment.SYSTEM
-                            ? Math.min(MOST, Runtime.getRuntime().maxMemory() / SHARE)
-                            : MOST);
+                            ? Math.min(MAX, Runtime.getRuntime().maxMemory() / SHARE)
+                            : MAX);
         }
     }
 
@@ -56,20 +56,20 @@ public final class ArchiveMemory {
         return used.get();
     }
 
-    /** Returns an array of {@link BlockCodec#MOST} bytes with undefined content. */
+    /** Returns an array of {@link BlockCodec#MAX} bytes with undefined content. */
     byte[] take() {
         @Nullable byte[] block;
         synchronized (free) {
             block = free.poll();
             idle = Math.min(idle, free.size());
         }
-        return block != null ? block : new byte[BlockCodec.MOST];
+        return block != null ? block : new byte[BlockCodec.MAX];
     }
 
     /** Takes back an array that is no longer used. */
     void give(byte[] block) {
         synchronized (free) {
-            if ((free.size() + 1L) * BlockCodec.MOST <= limit) {
+            if ((free.size() + 1L) * BlockCodec.MAX <= limit) {
                 free.push(block);
             }
         }

@@ -25,7 +25,7 @@ final class BlockCodec {
     static final int DEFLATED = 1 << 30;
     static final int LENGTH = DEFLATED - 1;
     /** Maximum number of bytes in a block before it is deflated. */
-    static final int MOST = 256 << 10;
+    static final int MAX = 256 << 10;
 
     static final int TAG = 16;
 

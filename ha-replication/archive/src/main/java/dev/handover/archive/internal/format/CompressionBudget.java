@@ -18,7 +18,7 @@ public final class CompressionBudget {
     static final CompressionBudget NONE = new CompressionBudget(() -> 0, Long.MIN_VALUE / 2);
 
     private static final int SHARE = 20;
-    private static final long MOST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final LongSupplier clock;
     private final boolean unlimited;
@@ -26,14 +26,14 @@ public final class CompressionBudget {
     private long sinceNanos;
 
     public CompressionBudget(Environment environment) {
-        this(environment::nanoTime, MOST_NANOS);
+        this(environment::nanoTime, MAX_NANOS);
     }
 
     private CompressionBudget(LongSupplier clock, long leftNanos) {
         this.clock = clock;
         sinceNanos = clock.getAsLong();
         this.leftNanos = leftNanos;
-        unlimited = leftNanos > MOST_NANOS;
+        unlimited = leftNanos > MAX_NANOS;
     }
 
     /** Returns whether processor time is left now. */
@@ -42,7 +42,7 @@ public final class CompressionBudget {
             return true;
         }
         long now = clock.getAsLong();
-        leftNanos = Math.min(MOST_NANOS, leftNanos + (now - sinceNanos) / SHARE);
+        leftNanos = Math.min(MAX_NANOS, leftNanos + (now - sinceNanos) / SHARE);
         sinceNanos = now;
         return leftNanos > 0;
     }

@@ -30,7 +30,7 @@ public final class EntryWriter {
     /** Number of bytes from which an object is full. The last entry may exceed it. */
     static final int FULL = 8 << 20;
 
-    private static final int MOST_BEFORE_PAYLOAD = 1 + 6 * 10;
+    private static final int MAX_BEFORE_PAYLOAD = 1 + 6 * 10;
     private static final int FIRST_BLOCK = 4 << 10;
 
     private record Block(byte[] bytes, int length) {}
@@ -71,7 +71,7 @@ public final class EntryWriter {
         }
         lastIndex = entry.index();
         int length = entry.payloadLength();
-        if (bytes.length - at < MOST_BEFORE_PAYLOAD) {
+        if (bytes.length - at < MAX_BEFORE_PAYLOAD) {
             makeRoom();
         }
         int flagsAt = at++;
@@ -123,8 +123,8 @@ public final class EntryWriter {
 
     /** Doubles the first block while it is small; otherwise begins the next block. */
     private void makeRoom() {
-        if (bytes.length < BlockCodec.MOST) {
-            byte[] longer = 2 * bytes.length < BlockCodec.MOST ? new byte[2 * bytes.length] : memory.take();
+        if (bytes.length < BlockCodec.MAX) {
+            byte[] longer = 2 * bytes.length < BlockCodec.MAX ? new byte[2 * bytes.length] : memory.take();
             System.arraycopy(bytes, 0, longer, 0, at);
             bytes = longer;
         } else {
@@ -187,7 +187,7 @@ public final class EntryWriter {
     public void release() {
         blocks.forEach(block -> memory.give(block.bytes));
         blocks.clear();
-        if (bytes.length == BlockCodec.MOST) {
+        if (bytes.length == BlockCodec.MAX) {
             memory.give(bytes);
         }
         bytes = new byte[0];

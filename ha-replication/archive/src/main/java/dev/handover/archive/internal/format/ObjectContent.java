@@ -4,7 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** The content of an object, read in blocks of at most {@link BlockCodec#MOST} bytes. Not thread-safe. */
+/** The content of an object, read in blocks of at most {@link BlockCodec#MAX} bytes. Not thread-safe. */
 interface ObjectContent extends Closeable {
     /**
      * Moves to the next block. The array of the previous block stays unchanged until the next call.
@@ -24,7 +24,7 @@ interface ObjectContent extends Closeable {
 
             @Override
             public int next() throws IOException {
-                byte[] free = before.length > 0 ? before : new byte[BlockCodec.MOST];
+                byte[] free = before.length > 0 ? before : new byte[BlockCodec.MAX];
                 before = block;
                 block = free;
                 return stream.readNBytes(free, 0, free.length);

@@ -112,7 +112,7 @@ final class ObjectEncoder extends InputStream {
         if (used == null) {
             used = new Deflater(Deflater.BEST_SPEED);
             deflater = used;
-            deflated = new byte[BlockCodec.MOST];
+            deflated = new byte[BlockCodec.MAX];
         }
         used.reset();
         used.setInput(bytes, 0, length);

@@ -130,7 +130,7 @@ public final class ObjectReader extends InputStream {
         long begin = position;
         int word = ByteBuffer.wrap(fully(Integer.BYTES)).getInt();
         int length = word & BlockCodec.LENGTH;
-        if (length > BlockCodec.MOST + BlockCodec.TAG) {
+        if (length > BlockCodec.MAX + BlockCodec.TAG) {
             throw damaged(begin, "its length does not verify");
         }
         byte[] content = fully(length);
@@ -180,7 +180,7 @@ public final class ObjectReader extends InputStream {
         if ((word & BlockCodec.DEFLATED) == 0) {
             return ByteBuffer.wrap(opened);
         }
-        byte[] inflated = new byte[BlockCodec.MOST + 1]; // the inflater needs the extra byte to reach its end
+        byte[] inflated = new byte[BlockCodec.MAX + 1]; // the inflater needs the extra byte to reach its end
         inflater.reset();
         inflater.setInput(opened);
         try {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Stores objects of one history. Any thread. */
 public final class ObjectWriter {
     private static final int FEW_TRIES = 64;
-    private static final int MOST_TRIES = 1 << 16;
+    private static final int MAX_TRIES = 1 << 16;
 
     private final Environment environment;
     private final ArchiveStore store;
@@ -134,7 +134,7 @@ public final class ObjectWriter {
      */
     private ArchiveHeader.@Nullable Encoded draw(ArchiveName name, ArchiveHeader old, int generation) {
         ArchiveHeader.Encoded least = null;
-        for (int i = 0; i < FEW_TRIES || least == null && i < MOST_TRIES; i++) {
+        for (int i = 0; i < FEW_TRIES || least == null && i < MAX_TRIES; i++) {
             ArchiveHeader.Encoded one = old.renewed(node, environment.randomUuid(), keys.newest(), generation)
                     .encode();
             ArchiveName drawn = one.name();

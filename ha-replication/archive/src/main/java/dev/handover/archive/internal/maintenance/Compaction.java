@@ -27,7 +27,7 @@ final class Compaction {
     /** A snapshot is archived when the log behind the last one has this share of its size, or this many entries. */
     private static final int LOG_SHARE = 4;
 
-    private static final long MOST_ENTRIES = 250_000;
+    private static final long MAX_ENTRIES = 250_000;
     /** Only smaller objects are merged, because merging sends them over the connection twice more. */
     private static final long SMALL_BYTES = 64 << 10;
 
@@ -163,6 +163,6 @@ final class Compaction {
                 .filter(log -> log.name().last() > from && log.name().first() <= index)
                 .mapToLong(Stored::bytes)
                 .sum();
-        return index > from && (LOG_SHARE * logBytes >= last.getValue().bytes() || index - from >= MOST_ENTRIES);
+        return index > from && (LOG_SHARE * logBytes >= last.getValue().bytes() || index - from >= MAX_ENTRIES);
     }
 }

@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 public final class KeyCheck {
     private static final Logger LOG = Loggers.of(KeyCheck.class);
     /** Maximum number of objects that are read to find one that was encrypted with the newest key. */
-    private static final int MOST = 32;
+    private static final int MAX = 32;
 
     private final ArchiveStore store;
     private final KeyRing keys;
@@ -90,7 +90,7 @@ public final class KeyCheck {
         boolean refused = false;
         int count = 0;
         for (Stored object : sample(histories)) {
-            if (count++ >= MOST || count > 5 && (newest.isEmpty() || isRight(newest))) {
+            if (count++ >= MAX || count > 5 && (newest.isEmpty() || isRight(newest))) {
                 break;
             }
             refused |= !opens(object, newest);
@@ -120,7 +120,7 @@ public final class KeyCheck {
                 }
             }
             for (List<Stored> all : List.of(manifests, snapshots, logs)) {
-                List<Stored> last = new ArrayList<>(all.subList(Math.max(0, all.size() - MOST), all.size()));
+                List<Stored> last = new ArrayList<>(all.subList(Math.max(0, all.size() - MAX), all.size()));
                 Collections.reverse(last);
                 sample.addAll(last);
             }

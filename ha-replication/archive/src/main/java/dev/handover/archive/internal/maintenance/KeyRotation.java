@@ -38,9 +38,9 @@ public final class KeyRotation {
 
     private static final Logger LOG = Loggers.of(KeyRotation.class);
     /** Limits for one call, because other groups wait for it. */
-    private static final int MOST_HEADERS = 500;
+    private static final int MAX_HEADERS = 500;
 
-    private static final long MOST_BYTES = 256L << 20;
+    private static final long MAX_BYTES = 256L << 20;
     private static final long SOON_MILLIS = 60_000;
 
     private final ArchiveStore store;
@@ -97,7 +97,7 @@ public final class KeyRotation {
             if (left > 0 && keys.older().isEmpty() || skipped.contains(name)) {
                 continue; // no old key is in use, or the object expires in time
             }
-            if (headers >= MOST_HEADERS || bytes >= MOST_BYTES) {
+            if (headers >= MAX_HEADERS || bytes >= MAX_BYTES) {
                 return SOON_MILLIS;
             }
             String key = known.get(name);

@@ -41,9 +41,9 @@ final class Maintenance {
      * Limits of the growing interval at which lost objects are uploaded again, for a store that repeatedly loses
      * objects.
      */
-    private static final long LEAST_HEAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long MIN_HEAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private static final long MOST_HEAL_NANOS = TimeUnit.HOURS.toNanos(1);
+    private static final long MAX_HEAL_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final long SMALL_BYTES = 1 << 20;
     private static final long ABANDONED_NANOS = TimeUnit.DAYS.toNanos(1);
 
@@ -256,9 +256,8 @@ final class Maintenance {
     /** Determines when lost objects may be uploaded again. */
     private void healed() {
         long now = clock.getAsLong();
-        boolean again = now - healNanos < MOST_HEAL_NANOS;
-        healWaitNanos =
-                again ? Math.max(LEAST_HEAL_NANOS, Math.min(2 * healWaitNanos, MOST_HEAL_NANOS)) : LEAST_HEAL_NANOS;
+        boolean again = now - healNanos < MAX_HEAL_NANOS;
+        healWaitNanos = again ? Math.max(MIN_HEAL_NANOS, Math.min(2 * healWaitNanos, MAX_HEAL_NANOS)) : MIN_HEAL_NANOS;
         healNanos = now + healWaitNanos;
     }
 

@@ -34,7 +34,7 @@ final class OtherHistories {
      * Minimum age before a history counts as ended. A group without writes gets a manifest only once a day, so a
      * shorter silence proves nothing.
      */
-    static final long LEAST_MILLIS = TimeUnit.DAYS.toMillis(7);
+    static final long MIN_MILLIS = TimeUnit.DAYS.toMillis(7);
 
     /** Interval while there are other histories and it is not known yet whether they have ended. */
     private static final long SOON_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -170,7 +170,7 @@ final class OtherHistories {
             boolean ended = !now.grown()
                     && end.epoch()
                             < present.epoch() // otherwise this node belongs to the older one, and does not know it yet
-                    && age.millis() - now.sinceMillis() >= Math.max(retentionMillis, LEAST_MILLIS);
+                    && age.millis() - now.sinceMillis() >= Math.max(retentionMillis, MIN_MILLIS);
             if (ended) {
                 delete(lineage);
             } else {

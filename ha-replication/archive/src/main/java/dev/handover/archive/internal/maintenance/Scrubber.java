@@ -51,9 +51,9 @@ final class Scrubber {
 
     private static final String MISSING = "is missing";
     /** Minimum number of bytes that each look reads. */
-    private static final long LEAST_READ = 1 << 20;
+    private static final long MIN_READ = 1 << 20;
 
-    private static final int MOST_OBJECTS = 50;
+    private static final int MAX_OBJECTS = 50;
     /** Number of looks in a week, at one a minute. Within that time, everything is read once. */
     private static final long CHECKS = 7 * 24 * 60;
 
@@ -211,9 +211,9 @@ final class Scrubber {
         Set<String> present = turn.stream().map(one -> one.name().toString()).collect(Collectors.toSet());
         undecrypted.keySet().retainAll(present);
         unread.keySet().retainAll(present);
-        long share = Math.max(LEAST_READ, turn.stream().mapToLong(Stored::bytes).sum() / CHECKS);
+        long share = Math.max(MIN_READ, turn.stream().mapToLong(Stored::bytes).sum() / CHECKS);
         readAhead -= Math.min(readAhead, share);
-        long most = Math.min(turn.size(), Math.max(MOST_OBJECTS, turn.size() / CHECKS));
+        long most = Math.min(turn.size(), Math.max(MAX_OBJECTS, turn.size() / CHECKS));
         boolean found = false;
         for (int i = 0; i < most && readAhead < share; i++) {
             Stored object = turn.get((next + i) % turn.size());

@@ -26,7 +26,7 @@ public final class TimeLimitedStore implements ArchiveStore, Environment.Holder 
     /**
      * Maximum number of operations that were given up and have not returned. Above it, the store gets no more requests.
      */
-    private static final int MOST_LEFT = 8;
+    private static final int MAX_LEFT = 8;
 
     private static final int READ = 64 << 10;
 
@@ -70,7 +70,7 @@ public final class TimeLimitedStore implements ArchiveStore, Environment.Holder 
             if (closed) {
                 throw new IOException("the archive was closed");
             }
-            if (calls.stream().filter(StoreCall::isGivenUp).count() >= MOST_LEFT) {
+            if (calls.stream().filter(StoreCall::isGivenUp).count() >= MAX_LEFT) {
                 throw new StoreTimeoutException(silence());
             }
             calls.push(call);

@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #step} is called by one thread at a time, other methods by any thread.
  */
 public final class GroupArchiver implements UploadProgress {
-    private static final long LEAST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MIN_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long PROOF_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     /** The archive is reported to be behind after this time. */
     static final long BEHIND_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -297,7 +297,7 @@ public final class GroupArchiver implements UploadProgress {
         takesPart = configuration != null && (last || configuration.isInSync(source.self()));
         if (configuration == null || !takesPart) {
             stopUploading();
-            return LEAST_WAIT_NANOS;
+            return MIN_WAIT_NANOS;
         }
         if (!history.isOf(configuration.lineage())) {
             begin(configuration.lineage());
@@ -407,7 +407,7 @@ public final class GroupArchiver implements UploadProgress {
             uploading = new ActiveUpload(group, backoff, history, true);
             return 0;
         }
-        return LEAST_WAIT_NANOS;
+        return MIN_WAIT_NANOS;
     }
 
     // ---- status

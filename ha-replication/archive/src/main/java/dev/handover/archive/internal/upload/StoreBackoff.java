@@ -9,20 +9,20 @@ import java.util.concurrent.TimeUnit;
  * thread.
  */
 final class StoreBackoff {
-    private static final long LEAST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MIN_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final BlockedReporter blocked;
-    private final long mostWaitNanos;
+    private final long maxWaitNanos;
 
     private volatile String failure = "";
     private volatile String silence = "";
     /** The last entry that was archived at the time of the failure. */
     private long failedAt;
 
-    private long waitNanos = LEAST_WAIT_NANOS;
+    private long waitNanos = MIN_WAIT_NANOS;
 
-    StoreBackoff(BlockedReporter blocked, long mostWaitNanos) {
-        this.mostWaitNanos = mostWaitNanos;
+    StoreBackoff(BlockedReporter blocked, long maxWaitNanos) {
+        this.maxWaitNanos = maxWaitNanos;
         this.blocked = blocked;
     }
 
@@ -48,7 +48,7 @@ final class StoreBackoff {
         failedAt = archivedTo;
         blocked.failed(e, archivedTo);
         long wait = waitNanos;
-        waitNanos = Math.min(2 * waitNanos, mostWaitNanos);
+        waitNanos = Math.min(2 * waitNanos, maxWaitNanos);
         return wait;
     }
 
@@ -57,7 +57,7 @@ final class StoreBackoff {
      * when there is nothing to upload, or more is archived than before.
      */
     void answered(boolean hasNothingToUpload, long archivedTo) {
-        waitNanos = LEAST_WAIT_NANOS;
+        waitNanos = MIN_WAIT_NANOS;
         if (!failure.isEmpty() && (hasNothingToUpload || archivedTo > failedAt)) {
             failure = "";
             blocked.succeeded(archivedTo);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Computes how quickly an error budget of 30 days is used. Has no clock. Guarded by its owner. */
 public final class BurnRates {
     /** Fewer bad events in the long window are no alarm, whatever their share. */
-    static final int LEAST_BAD = 3;
+    static final int MIN_BAD = 3;
 
     /** Share of bad events that exceeds every rate. With a low target, even a total failure has a low burn rate. */
     private static final double NEARLY_ALL = 0.9;
@@ -74,7 +74,7 @@ public final class BurnRates {
         for (Window window : WINDOWS) {
             Sum sum = minutes.complete(window.longMinutes);
             double rate = rate(window.longMinutes);
-            if (sum.bad() >= LEAST_BAD && exceeds(rate, window) && exceeds(rate(window.shortMinutes), window)) {
+            if (sum.bad() >= MIN_BAD && exceeds(rate, window) && exceeds(rate(window.shortMinutes), window)) {
                 return new Alarm(
                         window.quick,
                         String.format(

@@ -18,7 +18,7 @@ public final class LagTrends {
     private static final Duration PERIOD = Duration.ofMinutes(3);
     private static final int RISES = 5;
     /** Growth in a quarter of an hour below which it can be jitter. */
-    private static final long LEAST_ENTRIES = 1000;
+    private static final long MIN_ENTRIES = 1000;
 
     private record Replica(GroupId group, NodeId node, boolean applying) {}
 
@@ -42,7 +42,7 @@ public final class LagTrends {
             long floor = floors.ago(1).orElse(0);
             if (lag.entries() >= floor) {
                 Growth.steady(floors.rises(1, RISES + 1), RISES)
-                        .filter(growth -> growth.slow() / 4 >= LEAST_ENTRIES)
+                        .filter(growth -> growth.slow() / 4 >= MIN_ENTRIES)
                         .ifPresent(growth -> risks.add(risk(replica, floor, growth)));
             }
         }

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 /** Registers in a table. Takes requests from any thread, and handles them on the store's thread. */
 public final class DatabaseRegisters extends TurnThread implements PolledRegisters, Registers {
     private static final Logger LOG = Loggers.of(DatabaseRegisters.class);
-    private static final int MOST_REQUESTS = 20_000;
-    private static final int MOST_NAME_LENGTH = 256;
+    private static final int MAX_REQUESTS = 20_000;
+    private static final int MAX_NAME_LENGTH = 256;
     private static final long CLOSE_MILLIS = 2000;
     private static final String CLOSED = "the store is closed";
 
@@ -67,9 +67,9 @@ public final class DatabaseRegisters extends TurnThread implements PolledRegiste
     private <T> CompletableFuture<T> submit(Consumer<CompletableFuture<T>> enqueue) {
         CompletableFuture<T> future = environment.newFuture();
         future.whenComplete((result, failure) -> open.decrementAndGet());
-        if (open.incrementAndGet() > MOST_REQUESTS) {
+        if (open.incrementAndGet() > MAX_REQUESTS) {
             future.completeExceptionally(
-                    new IOException(MOST_REQUESTS + " requests already wait for the database; try again later"));
+                    new IOException(MAX_REQUESTS + " requests already wait for the database; try again later"));
             return future;
         }
         run(() -> {
@@ -83,9 +83,9 @@ public final class DatabaseRegisters extends TurnThread implements PolledRegiste
     }
 
     private static void check(String name) {
-        if (name.isEmpty() || name.length() > MOST_NAME_LENGTH) {
+        if (name.isEmpty() || name.length() > MAX_NAME_LENGTH) {
             throw new IllegalArgumentException(
-                    "register name '" + name + "' does not have 1 to " + MOST_NAME_LENGTH + " characters");
+                    "register name '" + name + "' does not have 1 to " + MAX_NAME_LENGTH + " characters");
         }
     }
 
@@ -216,7 +216,7 @@ public final class DatabaseRegisters extends TurnThread implements PolledRegiste
     /** Reads a row soon if it is of interest, because another node has changed it. */
     public void changedElsewhere(String name) {
         receive(() -> {
-            if (watchers.isWatched(name) || (name.startsWith(KnownRows.MEMBERS) && name.length() <= MOST_NAME_LENGTH)) {
+            if (watchers.isWatched(name) || (name.startsWith(KnownRows.MEMBERS) && name.length() <= MAX_NAME_LENGTH)) {
                 requests.news.putIfAbsent(name, environment.nanoTime() + Timing.NEWS_NANOS);
             }
         });

@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 final class Dispatcher {
     private static final Logger LOG = Loggers.of("dev.handover.replication.database");
     /** Changes of many groups share a statement, and so a commit. */
-    private static final int MOST_WRITES = 64;
+    private static final int MAX_WRITES = 64;
 
-    private static final int MOST_WRITTEN_BYTES = 256 * 1024;
+    private static final int MAX_WRITTEN_BYTES = 256 * 1024;
 
     /** Follows the rows of the nodes. */
     interface MemberRows {
@@ -279,7 +279,7 @@ final class Dispatcher {
                 chosen.add(change);
                 byte[] content = write.content();
                 bytes += content == null ? 0 : content.length;
-                if (chosen.size() == MOST_WRITES || bytes >= MOST_WRITTEN_BYTES) {
+                if (chosen.size() == MAX_WRITES || bytes >= MAX_WRITTEN_BYTES) {
                     break;
                 }
             }

@@ -299,9 +299,9 @@ public final class JdbcStoreTable implements StoreTable {
     }
 
     @Override
-    public boolean remove(String name, long stamp, int mostVersion) throws DatabaseException {
+    public boolean remove(String name, long stamp, int maxVersion) throws DatabaseException {
         Sql sql = delete().add("name = ?", name).add(" AND stamp = ?", stamp);
-        return change(sql.add(" AND version <= ?", mostVersion)) == 1;
+        return change(sql.add(" AND version <= ?", maxVersion)) == 1;
     }
 
     @Override

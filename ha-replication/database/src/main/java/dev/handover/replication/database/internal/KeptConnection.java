@@ -24,7 +24,7 @@ import org.slf4j.Logger;
  */
 final class KeptConnection {
     private static final Logger LOG = Loggers.of(KeptConnection.class);
-    private static final int MOST_THREADS = 3;
+    private static final int MAX_THREADS = 3;
     private static final long END_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** A statement with a result. */
@@ -128,7 +128,7 @@ final class KeptConnection {
             successor = null;
             use(next);
         }
-        if (awaited == null && threads.size() < MOST_THREADS) {
+        if (awaited == null && threads.size() < MAX_THREADS) {
             if (idle == null) {
                 await(connect(), nowNanos);
             } else if (successor == null

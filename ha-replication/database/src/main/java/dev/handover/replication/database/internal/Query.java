@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** One {@code SELECT}, and the requests that it answers: those that were made before it began. */
 final class Query {
     /** Limits the size of an answer, because a record can have 256 KiB. */
-    private static final int MOST_WITH_CONTENT = 64;
+    private static final int MAX_WITH_CONTENT = 64;
 
     final boolean isPoll;
     final long begunNanos;
@@ -50,7 +50,7 @@ final class Query {
 
     /** Selects a row with its content; returns false if there are too many. */
     private boolean fetch(String name) {
-        if (withContent.names().size() >= MOST_WITH_CONTENT && !withContent.contains(name)) {
+        if (withContent.names().size() >= MAX_WITH_CONTENT && !withContent.contains(name)) {
             return false;
         }
         withContent.names().add(name);

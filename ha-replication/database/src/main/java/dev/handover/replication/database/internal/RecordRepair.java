@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecordRepair {
     /** Beyond this, the records that were used longest ago are forgotten. */
-    private static final long MOST_BYTES = 8 << 20;
+    private static final long MAX_BYTES = 8 << 20;
 
     private static final long ROW_BYTES = 256;
 
@@ -56,7 +56,7 @@ final class RecordRepair {
     private void remember(Remembered value) {
         remembered.put(value.row.name(), value);
         bytes += value.bytes();
-        while (bytes > MOST_BYTES) {
+        while (bytes > MAX_BYTES) {
             forget(remembered.keySet().iterator().next());
         }
     }

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 
 /** Turns the errors of drivers and pools into {@link DatabaseException}s. */
 public final class SqlErrors {
-    private static final int MOST_CAUSES = 10;
+    private static final int MAX_CAUSES = 10;
 
     private static final Set<String> NO_TABLE = Set.of("42P01", "42S02", "42S03", "42S04");
     /** A duplicate key, a serialization failure, a deadlock, and H2's concurrent update. */
@@ -115,7 +115,7 @@ public final class SqlErrors {
     /** Returns whether the error or one of its causes meets a condition, because a pool wraps its driver's errors. */
     private static boolean has(Exception error, Predicate<SQLException> condition) {
         Throwable cause = error;
-        for (int i = 0; cause != null && i < MOST_CAUSES; i++, cause = cause.getCause()) {
+        for (int i = 0; cause != null && i < MAX_CAUSES; i++, cause = cause.getCause()) {
             if (cause instanceof SQLException e && e.getSQLState() != null && condition.test(e)) {
                 return true;
             }
@@ -165,7 +165,7 @@ public final class SqlErrors {
     public static String text(Exception error) {
         StringBuilder text = new StringBuilder();
         Throwable cause = error;
-        for (int i = 0; cause != null && i < MOST_CAUSES; i++, cause = cause.getCause()) {
+        for (int i = 0; cause != null && i < MAX_CAUSES; i++, cause = cause.getCause()) {
             String message = cause.getMessage() == null ? cause.getClass().getName() : cause.getMessage();
             int statement = message.indexOf("; SQL statement:"); // H2 appends it
             message = statement < 0 ? message : message.substring(0, statement);

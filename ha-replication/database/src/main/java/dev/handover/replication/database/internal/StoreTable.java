@@ -75,7 +75,7 @@ public interface StoreTable {
     }
 
     /** Removes a row if it has this stamp and at most this version. */
-    boolean remove(String name, long stamp, int mostVersion) throws DatabaseException;
+    boolean remove(String name, long stamp, int maxVersion) throws DatabaseException;
 
     /** Removes the rows with this prefix that were marked as deleted at least this long ago; returns their number. */
     int purge(String prefix, long ageMillis) throws DatabaseException;

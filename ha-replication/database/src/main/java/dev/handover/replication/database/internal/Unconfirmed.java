@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * {@linkplain StoreTable#confirm confirmed} before its next version is used. Used on the store's thread.
  */
 final class Unconfirmed {
-    private static final int MOST_ROWS = 20_000;
+    private static final int MAX_ROWS = 20_000;
 
     /** The versions on which the writes were based, the oldest write first. */
     private final Map<String, Integer> bases = new LinkedHashMap<>();
@@ -19,7 +19,7 @@ final class Unconfirmed {
     void failed(StoreTable.Write write) {
         bases.remove(write.name());
         bases.put(write.name(), write.baseVersion());
-        if (bases.size() > MOST_ROWS) {
+        if (bases.size() > MAX_ROWS) {
             bases.remove(bases.keySet().iterator().next());
         }
     }

@@ -33,7 +33,7 @@ public final class RecordRegisters implements PolledRegisters {
     private static final long POLL_MILLIS = 2000;
 
     /** Each conflict is the success of another process, and there are a few dozen at most. */
-    private static final int MOST_CONFLICTS = 100;
+    private static final int MAX_CONFLICTS = 100;
 
     private record Watch(String name, LeaseObserver observer, boolean isForLease) {}
 
@@ -96,7 +96,7 @@ public final class RecordRegisters implements PolledRegisters {
     public <T> CompletableFuture<T> change(String name, RegisterChange<T> change) {
         return store.records()
                 .read(recordName(name))
-                .thenCompose(found -> change(recordName(name), change, found.orElse(null), MOST_CONFLICTS));
+                .thenCompose(found -> change(recordName(name), change, found.orElse(null), MAX_CONFLICTS));
     }
 
     private <T> CompletableFuture<T> change(

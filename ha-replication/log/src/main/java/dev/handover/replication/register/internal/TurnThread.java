@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /** A thread that takes all tasks which wait, runs them, and then ends the turn, so that they share what follows. */
 public abstract class TurnThread {
     /** Messages beyond this number are dropped, as a broken connection would do: whoever waits for them asks again. */
-    private static final int MOST_WAITING = 1 << 16;
+    private static final int MAX_WAITING = 1 << 16;
 
     private static final long AFTER_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -45,7 +45,7 @@ public abstract class TurnThread {
 
     /** Handles a message soon, unless too many are waiting. */
     public final void receive(Runnable message) {
-        if (tasks.size() < MOST_WAITING) {
+        if (tasks.size() < MAX_WAITING) {
             run(message);
         }
     }

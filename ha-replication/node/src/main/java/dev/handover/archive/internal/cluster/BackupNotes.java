@@ -25,21 +25,21 @@ public record BackupNotes(@Nullable Instant since, List<Release> releases) {
 
     public static final BackupNotes NONE = new BackupNotes(null, List.of());
 
-    private static final int MOST_RELEASES = 200;
-    private static final int MOST_VERSION_LENGTH = 100;
+    private static final int MAX_RELEASES = 200;
+    private static final int MAX_VERSION_LENGTH = 100;
 
     /** The start of an instance whose version is not that of the previous one. */
     public record Release(Instant at, String version) {}
 
     /** Returns the notes after the start of an instance. */
     public BackupNotes started(String fullVersion, Instant at) {
-        String version = fullVersion.substring(0, Math.min(fullVersion.length(), MOST_VERSION_LENGTH));
+        String version = fullVersion.substring(0, Math.min(fullVersion.length(), MAX_VERSION_LENGTH));
         if (!releases.isEmpty() && releases.get(releases.size() - 1).version.equals(version)) {
             return this;
         }
         List<Release> all = new ArrayList<>(releases);
         all.add(new Release(at, version));
-        return new BackupNotes(since, List.copyOf(all.subList(Math.max(0, all.size() - MOST_RELEASES), all.size())));
+        return new BackupNotes(since, List.copyOf(all.subList(Math.max(0, all.size() - MAX_RELEASES), all.size())));
     }
 
     public BackupNotes withSince(@Nullable Instant time) {

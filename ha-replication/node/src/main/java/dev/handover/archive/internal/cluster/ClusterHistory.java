@@ -39,9 +39,9 @@ public record ClusterHistory(
     /** The name of the record. */
     public static final String RECORD = "handover:cluster";
 
-    private static final int MOST_FORMER = 100;
+    private static final int MAX_FORMER = 100;
     /** Leaves room for the former ids. */
-    private static final int MOST_BYTES = RecordStore.MAX_BYTES - 8192;
+    private static final int MAX_BYTES = RecordStore.MAX_BYTES - 8192;
 
     public static ClusterHistory first(UUID id, String name, Instant now, DatabaseIdentity database) {
         return new ClusterHistory(id, name, now, database, List.of(), List.of());
@@ -50,7 +50,7 @@ public record ClusterHistory(
     /** Returns this history as it continues in another database. */
     public ClusterHistory continuedAs(UUID newId, Instant now, DatabaseIdentity newDatabase) {
         List<UUID> ids = Stream.concat(former.stream(), Stream.of(id))
-                .skip(Math.max(0, former.size() + 1 - MOST_FORMER))
+                .skip(Math.max(0, former.size() + 1 - MAX_FORMER))
                 .toList();
         return new ClusterHistory(newId, name, now, newDatabase, ids, restores);
     }
@@ -70,7 +70,7 @@ public record ClusterHistory(
         List<RestoreEntry> all = new ArrayList<>(restores);
         all.add(restore);
         ClusterHistory next = withRestores(all);
-        while (next.restores.size() > 1 && next.encode().length > MOST_BYTES) {
+        while (next.restores.size() > 1 && next.encode().length > MAX_BYTES) {
             next = withRestores(next.restores.subList(1, next.restores.size()));
         }
         return next;

@@ -19,17 +19,17 @@ final class ArchiveBacklog {
         long first;
     }
 
-    private final long mostBytes;
+    private final long maxBytes;
     private final Map<LogWrites, Kept> kept = new LinkedHashMap<>();
     private boolean hasRoom;
 
-    ArchiveBacklog(long mostBytes) {
-        this.mostBytes = mostBytes;
+    ArchiveBacklog(long maxBytes) {
+        this.maxBytes = maxBytes;
     }
 
     /** Returns the first entry to keep in a log whose replica needs it from {@code wanted} on. */
     long shorten(LogWrites log, long wanted) {
-        if (log.neededFrom() >= wanted && !kept.containsKey(log) || mostBytes == 0 || !hasRoom) {
+        if (log.neededFrom() >= wanted && !kept.containsKey(log) || maxBytes == 0 || !hasRoom) {
             kept.remove(log);
             return wanted;
         }
@@ -47,7 +47,7 @@ final class ArchiveBacklog {
             return one.wanted;
         }
         LogStore store = log.store();
-        long within = store.firstWithin(one.wanted - 1, mostBytes / kept.size());
+        long within = store.firstWithin(one.wanted - 1, maxBytes / kept.size());
         long released = step(store, Math.max(one.first, store.firstIndex()), Math.min(log.neededFrom(), one.wanted));
         return Math.min(one.wanted, Math.max(released, within));
     }

@@ -66,7 +66,7 @@ public final class DiskWriter extends Worker {
     private static final long MAX_ROOM_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Limit for entries that are acknowledged and not written, and the amount for which this thread is woken. */
-    private static final long MOST_BEHIND_BYTES = 4 << 20;
+    private static final long MAX_BEHIND_BYTES = 4 << 20;
 
     private static final long PORTION_BYTES = 128 << 10;
 
@@ -121,7 +121,7 @@ public final class DiskWriter extends Worker {
      */
     boolean submitForLater(LogWrites volume, List<Effect> appends, long bytes) {
         if (volume.failed
-                || postedBehindBytes + bytes - writtenBehindBytes > MOST_BEHIND_BYTES
+                || postedBehindBytes + bytes - writtenBehindBytes > MAX_BEHIND_BYTES
                 || !postQuietly(new Work(this, volume, appends, bytes))) {
             return false;
         }

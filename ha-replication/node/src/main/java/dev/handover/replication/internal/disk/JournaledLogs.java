@@ -37,8 +37,8 @@ public final class JournaledLogs {
     /** Maximal number of bytes that all logs of the journal keep in memory, unless each of them has the minimum. */
     static final int HELD_BACK_BY_ALL = 64 << 20;
 
-    private static final int LEAST_HELD_BACK = 64 << 10;
-    private static final int MOST_HELD_BACK = 256 << 10;
+    private static final int MIN_HELD_BACK = 64 << 10;
+    private static final int MAX_HELD_BACK = 256 << 10;
 
     /** Time without writes after which the journal is sealed. */
     private static final long SEAL_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -50,7 +50,7 @@ public final class JournaledLogs {
      * Maximal number of bytes that one log keeps in memory. It changes only between rounds, because other threads read
      * it during one.
      */
-    private int mostHeldBack = MOST_HELD_BACK;
+    private int maxHeldBack = MAX_HELD_BACK;
 
     /** Logs that depend on the present journal. */
     private final List<LogWrites> dependents = new ArrayList<>();
@@ -126,7 +126,7 @@ public final class JournaledLogs {
      * so.
      */
     boolean holdBack(LogWrites volume) throws IOException {
-        if (volume.journal == null || volume.part == null || !volume.part.holdBack(volume.appends, mostHeldBack)) {
+        if (volume.journal == null || volume.part == null || !volume.part.holdBack(volume.appends, maxHeldBack)) {
             return false;
         }
         volume.written();
@@ -172,7 +172,7 @@ public final class JournaledLogs {
      * and every other log separately.
      */
     List<List<LogWrites>> portions(@Nullable Journal taken, List<LogWrites> waiting, boolean many) {
-        mostHeldBack = mostHeldBack(dependents.size());
+        maxHeldBack = maxHeldBack(dependents.size());
         List<List<LogWrites>> portions = new ArrayList<>();
         if (taken != null) {
             settleSome(taken, portions);
@@ -220,8 +220,8 @@ public final class JournaledLogs {
     }
 
     /** Returns how many bytes each of this number of logs may keep in memory. */
-    public static int mostHeldBack(int logs) {
-        return Math.max(LEAST_HELD_BACK, Math.min(MOST_HELD_BACK, HELD_BACK_BY_ALL / Math.max(1, logs)));
+    public static int maxHeldBack(int logs) {
+        return Math.max(MIN_HELD_BACK, Math.min(MAX_HELD_BACK, HELD_BACK_BY_ALL / Math.max(1, logs)));
     }
 
     /** Adds the unsynced entries of the log to the next frame. Returns false if that is not possible. */

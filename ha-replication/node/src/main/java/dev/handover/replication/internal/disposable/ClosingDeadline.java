@@ -12,7 +12,7 @@ final class ClosingDeadline {
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long LONGEST_NANOS = TimeUnit.MINUTES.toNanos(10);
-    private static final long LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Environment environment;
     private final long begunNanos;
@@ -40,6 +40,6 @@ final class ClosingDeadline {
 
     /** Returns the time that is left. Each further group gets a little after the deadline. */
     long leftNanos() {
-        return Math.max(LEAST_NANOS, IDLE_NANOS - idleNanos());
+        return Math.max(MIN_NANOS, IDLE_NANOS - idleNanos());
     }
 }

@@ -30,7 +30,7 @@ final class FileTimeRefresher implements AutoCloseable {
     private static final Logger LOG = Loggers.of(FileTimeRefresher.class);
 
     /** Cleaners wait for days, but all files look old at once when a machine wakes up or its clock is set. */
-    private static final long LEAST_PAUSE_MILLIS = 3000;
+    private static final long MIN_PAUSE_MILLIS = 3000;
     /** Bounds the effort of a node with many groups. */
     private static final long PAUSE_MILLIS_PER_FILE = 20;
 
@@ -52,7 +52,7 @@ final class FileTimeRefresher implements AutoCloseable {
 
     /** Refreshes the files regularly until this is closed. */
     void start() {
-        refreshAfter(LEAST_PAUSE_MILLIS);
+        refreshAfter(MIN_PAUSE_MILLIS);
     }
 
     private void refreshAfter(long millis) {
@@ -61,7 +61,7 @@ final class FileTimeRefresher implements AutoCloseable {
 
     private synchronized void refreshAndRepeat() {
         if (!closed) {
-            refreshAfter(Math.max(LEAST_PAUSE_MILLIS, refresh() * PAUSE_MILLIS_PER_FILE));
+            refreshAfter(Math.max(MIN_PAUSE_MILLIS, refresh() * PAUSE_MILLIS_PER_FILE));
         }
     }
 

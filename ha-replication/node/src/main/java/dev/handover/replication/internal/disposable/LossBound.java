@@ -28,14 +28,14 @@ import org.slf4j.Logger;
 final class LossBound {
     private static final Logger LOG = Loggers.of("dev.handover.replication");
     /** Time for noticing an uploader that has failed, and for the next one's work. A shorter lease does not count. */
-    private static final long LEAST_NANOS = TimeUnit.SECONDS.toNanos(14);
+    private static final long MIN_NANOS = TimeUnit.SECONDS.toNanos(14);
     /** Commits within this time share a {@link Slice}. The bound also leaves it for the last accepted commands. */
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** Time for opening a connection, or for noticing that the whole database is away. */
     private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private static final int MOST_DOUBLINGS = 5;
+    private static final int MAX_DOUBLINGS = 5;
     private static final String GIVES_WAY = "it cannot use the archive";
 
     /** Entries that were committed at about the same time. */
@@ -76,7 +76,7 @@ final class LossBound {
         settings = Objects.requireNonNull(options.persistence().primary(), "archive");
         boundNanos = Math.max(
                 options.topology().storeLease().toNanos(),
-                LEAST_NANOS + settings.interval().toNanos());
+                MIN_NANOS + settings.interval().toNanos());
         holdNanos = options.timeouts().command().toNanos() / 2;
         gaveWayNanos = replica.environment().nanoTime() - boundNanos;
     }
@@ -163,7 +163,7 @@ final class LossBound {
     private void giveWay(long nowNanos, long waitedNanos) {
         Configuration known = replica.standing().configuration();
         boolean wasGiven = known != null && known.reason().endsWith(GIVES_WAY);
-        long pauseNanos = boundNanos << Math.min(attempts, MOST_DOUBLINGS);
+        long pauseNanos = boundNanos << Math.min(attempts, MAX_DOUBLINGS);
         if (nowNanos - gaveWayNanos >= pauseNanos
                 && (!wasGiven || waitedNanos >= pauseNanos)
                 && replica.storeProblem() == null

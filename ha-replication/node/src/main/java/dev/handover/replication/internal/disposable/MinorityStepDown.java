@@ -31,7 +31,7 @@ final class MinorityStepDown {
     /** The wait after an attempt, and the time that an attempt has beyond the wait of D4. */
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private static final int MOST_DOUBLINGS = 5;
+    private static final int MAX_DOUBLINGS = 5;
 
     /** One attempt to pass the group on. */
     private static final class Attempt {
@@ -139,7 +139,7 @@ final class MinorityStepDown {
     private void end(long nanos) {
         attempt = null;
         outnumberedNanos = null;
-        nextAttemptNanos = nanos + (RETRY_NANOS << Math.min(failures, MOST_DOUBLINGS));
+        nextAttemptNanos = nanos + (RETRY_NANOS << Math.min(failures, MAX_DOUBLINGS));
         replica.post(new Event.GiveWay(false));
     }
 

@@ -24,7 +24,7 @@ final class NetworkParts {
     private static final String ATTRIBUTE = "handover.reaches";
 
     /** Number of hashes that fit into an attribute. */
-    private static final int MOST_NODES = 36;
+    private static final int MAX_NODES = 36;
 
     /** A node of the live colour outweighs any number of others, because only that colour has callers. */
     private static final long LIVE_WEIGHT = 1L << 32;
@@ -45,7 +45,7 @@ final class NetworkParts {
                 ? node.connected().stream()
                         .map(NetworkParts::hash)
                         .sorted()
-                        .limit(MOST_NODES)
+                        .limit(MAX_NODES)
                         .collect(Collectors.joining(","))
                 : "";
         if (!announcing && !reached.equals(announced)) {

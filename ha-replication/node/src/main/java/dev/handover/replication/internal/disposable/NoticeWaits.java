@@ -29,7 +29,7 @@ final class NoticeWaits {
 
     private static final long STORE_NANOS = TimeUnit.SECONDS.toNanos(2);
     /** Two polls, in which a leader that can use the store notices that it was rolled back. */
-    private static final long LEAST_OWN_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long MIN_OWN_NANOS = TimeUnit.SECONDS.toNanos(5);
     /** With twice the lease, this covers the usual wait. Greater ages are not stored, so that the writes end. */
     private static final long MARGIN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -54,7 +54,7 @@ final class NoticeWaits {
 
         /** Returns how much of a wait of this length is left; negative by the time since its end. */
         long leftNanos(long waitNanos, long nanos) {
-            return Math.max(waitNanos - inheritedNanos, Math.min(waitNanos, LEAST_OWN_NANOS)) - (nanos - learnedNanos);
+            return Math.max(waitNanos - inheritedNanos, Math.min(waitNanos, MIN_OWN_NANOS)) - (nanos - learnedNanos);
         }
 
         boolean hasNotice() {
@@ -69,8 +69,8 @@ final class NoticeWaits {
         }
 
         private long ageNanos(long nanos) {
-            long mostNanos = state == null ? 0 : 2 * state.group().leaseNanos() + MARGIN_NANOS;
-            return Math.min(mostNanos, inheritedNanos + nanos - learnedNanos);
+            long maxNanos = state == null ? 0 : 2 * state.group().leaseNanos() + MARGIN_NANOS;
+            return Math.min(maxNanos, inheritedNanos + nanos - learnedNanos);
         }
 
         private boolean isDue(long nanos) {

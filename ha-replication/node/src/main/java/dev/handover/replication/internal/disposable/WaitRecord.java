@@ -26,7 +26,7 @@ final class WaitRecord {
     private static final byte FORMAT = 1;
     private static final int ENTRY_BYTES = 3 * Long.BYTES;
     /** Beyond this, the oldest entries are dropped. An entry stays if its notice ends after all waiters were killed. */
-    private static final int MOST_ENTRIES = 4096;
+    private static final int MAX_ENTRIES = 4096;
 
     private WaitRecord() {}
 
@@ -42,7 +42,7 @@ final class WaitRecord {
     }
 
     private static byte[] encode(Map<UUID, Long> ages) {
-        int count = Math.min(ages.size(), MOST_ENTRIES);
+        int count = Math.min(ages.size(), MAX_ENTRIES);
         ByteBuffer out = ByteBuffer.allocate(1 + count * ENTRY_BYTES).put(FORMAT);
         ages.entrySet().stream().skip(ages.size() - count).forEach(entry -> out.putLong(
                         entry.getKey().getMostSignificantBits())

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * LossBound} applies. All members count, because any of them may upload or lead. Belongs to the event loop.
  */
 final class WriteWindow {
-    private static final long LEAST_BYTES = 1 << 20;
-    private static final long MOST_BYTES = 8 << 20;
+    private static final long MIN_BYTES = 1 << 20;
+    private static final long MAX_BYTES = 8 << 20;
     /** This part of the window is uploaded before the archive's interval has passed. Smaller uploads cost speed. */
     private static final int URGENT_PART = 4;
     /** A smaller backlog is not late for lack of bandwidth, so slower writes would not help. */
@@ -52,7 +52,7 @@ final class WriteWindow {
 
     private @Nullable UUID lineage;
     private long backlogBytes;
-    private long windowBytes = LEAST_BYTES;
+    private long windowBytes = MIN_BYTES;
     private long measuredNanos;
     private Intake intake = Intake.OPEN;
     private long heldSinceNanos;
@@ -104,7 +104,7 @@ final class WriteWindow {
             return;
         }
         if (nowNanos - measuredNanos > lateNanos) {
-            windowBytes = LEAST_BYTES;
+            windowBytes = MIN_BYTES;
         }
         long archived = progress.recoverableTo(present);
         Slice oldest = slices.peekFirst();
@@ -116,7 +116,7 @@ final class WriteWindow {
         if (oldest != null && newest != null) {
             double taken = newest.backlogBytes * (double) TARGET_NANOS / Math.max(1, nowNanos - oldest.sinceNanos);
             long next = Math.max(windowBytes / 2, Math.min((long) taken, 2 * windowBytes));
-            windowBytes = Math.max(LEAST_BYTES, Math.min(next, MOST_BYTES));
+            windowBytes = Math.max(MIN_BYTES, Math.min(next, MAX_BYTES));
             measuredNanos = nowNanos;
         }
     }
@@ -151,7 +151,7 @@ final class WriteWindow {
     /** Returns why commands may have waited in vain; empty if the archive keeps up. */
     String backlog() {
         releaseArchived(replica.nowNanos());
-        if (backlogBytes < LEAST_BYTES / URGENT_PART && !isLate() || progress.isStoreAway()) {
+        if (backlogBytes < MIN_BYTES / URGENT_PART && !isLate() || progress.isStoreAway()) {
             return "";
         }
         return "the database takes changes more slowly than they are written, and its archive " + location + " lacks "

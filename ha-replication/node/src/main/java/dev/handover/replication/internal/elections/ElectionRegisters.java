@@ -55,7 +55,7 @@ public final class ElectionRegisters implements PolledRegisters {
     /** Rounds for requests may be frequent. Elections that have not changed learn of them only this often. */
     private static final long ALL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final int MOST_CONFLICTS = 20;
+    private static final int MAX_CONFLICTS = 20;
 
     /** A read of the record. */
     private record Reading(Register register, long begunNanos, long committedNanos) {}
@@ -459,7 +459,7 @@ public final class ElectionRegisters implements PolledRegisters {
     }
 
     private void again(Request request) {
-        if (request.conflicts < MOST_CONFLICTS) {
+        if (request.conflicts < MAX_CONFLICTS) {
             enqueue(new Request(
                     request.group, request.edit, request.answer, environment.nanoTime(), request.conflicts + 1));
         } else {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Describes the {@link Guarantees} of a disposable node's groups in its profile, for the plan and the risks. */
 final class PublishedGuarantees {
-    private static final int MOST_NAMES = 20;
+    private static final int MAX_NAMES = 20;
 
     private PublishedGuarantees() {}
 
@@ -47,6 +47,6 @@ final class PublishedGuarantees {
                 .filter(replica -> replica.guarantees().writes() != Guarantees.Writes.DATABASE)
                 .map(replica -> replica.group().value())
                 .toList();
-        return names.isEmpty() ? ClusterFacts.LOSES_NOTHING : names.size() > MOST_NAMES ? "*" : String.join(" ", names);
+        return names.isEmpty() ? ClusterFacts.LOSES_NOTHING : names.size() > MAX_NAMES ? "*" : String.join(" ", names);
     }
 }

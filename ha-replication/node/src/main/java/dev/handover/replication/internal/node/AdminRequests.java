@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AdminRequests {
     private static final UUID NO_LOG = new UUID(0, 0);
-    private static final int MOST_AT_A_TIME = 16;
+    private static final int MAX_AT_A_TIME = 16;
 
     private final NodeRuntime node;
     private final AtomicInteger pending = new AtomicInteger();
@@ -57,9 +57,9 @@ final class AdminRequests {
                             + ".");
         } else if (replica == null) {
             refuse(envelope, request, "node " + node.self() + " has not joined group " + envelope.group());
-        } else if (pending.incrementAndGet() > MOST_AT_A_TIME) {
+        } else if (pending.incrementAndGet() > MAX_AT_A_TIME) {
             pending.decrementAndGet();
-            refuse(envelope, request, MOST_AT_A_TIME + " requests of operators are under way on this node; try again");
+            refuse(envelope, request, MAX_AT_A_TIME + " requests of operators are under way on this node; try again");
         } else {
             done(replica, request).whenComplete((text, thrown) -> {
                 pending.decrementAndGet();

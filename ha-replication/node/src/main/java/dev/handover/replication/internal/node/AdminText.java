@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 /** Fits the lines of an answer to an operator's tool into a message. A fault can quote an exception of any length. */
 public final class AdminText {
     /** Also fits into the frames of a tool, which does not know the node's limit. */
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
 
     private static final int MAX_UTF8_BYTES = 3;
 
@@ -14,7 +14,7 @@ public final class AdminText {
 
     /** Returns the size in bytes up to which an answer is not cut. */
     static int limit(int maxMessageBytes) {
-        return Math.min(MOST_BYTES, maxMessageBytes);
+        return Math.min(MAX_BYTES, maxMessageBytes);
     }
 
     /** Returns the text, with its long lines cut if it is too large. All lines stay, because tools parse them. */

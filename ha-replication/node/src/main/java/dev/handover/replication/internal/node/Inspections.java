@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Inspections {
     private static final UUID NO_LOG = new UUID(0, 0);
-    private static final int MOST_AT_A_TIME = 4;
+    private static final int MAX_AT_A_TIME = 4;
     private static final String FIELD = "page=";
 
     private final ReplicaHost node;
@@ -49,8 +49,8 @@ final class Inspections {
     void received(Envelope envelope, AdminRequest request) {
         CompletableFuture<String> page;
         try {
-            page = pending.incrementAndGet() > MOST_AT_A_TIME
-                    ? refusal(MOST_AT_A_TIME + " reads of operators are under way on this node; try again")
+            page = pending.incrementAndGet() > MAX_AT_A_TIME
+                    ? refusal(MAX_AT_A_TIME + " reads of operators are under way on this node; try again")
                     : inspect(envelope, request);
         } catch (RuntimeException e) {
             page = CompletableFuture.failedFuture(e);

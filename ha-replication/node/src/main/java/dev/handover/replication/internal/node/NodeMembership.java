@@ -58,7 +58,7 @@ public final class NodeMembership {
     private static final long FORGET_SECONDS = 30;
     private static final int MAX_ATTRIBUTES = 32;
 
-    private static final int MOST_STARTING = 16;
+    private static final int MAX_STARTING = 16;
     private static final int START_CHECKS = 40;
     private static final long START_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -200,7 +200,7 @@ public final class NodeMembership {
         unwanted.addAll(stopped);
         // With more, the node would decline all its groups.
         avoided.stream()
-                .limit(Math.max(0, LeaderRanks.MOST_DECLINED - unwanted.size()))
+                .limit(Math.max(0, LeaderRanks.MAX_DECLINED - unwanted.size()))
                 .forEach(unwanted::add);
         if (!unwanted.isEmpty()) {
             all.put(LeaderRanks.DECLINES, LeaderRanks.declining(unwanted));
@@ -297,7 +297,7 @@ public final class NodeMembership {
 
     private boolean isBusyStarting() {
         starting.removeIf(replica -> !replica.driver().isStarting());
-        return starting.size() >= MOST_STARTING && node.storeTrouble().isEmpty() && !node.isOwnThread();
+        return starting.size() >= MAX_STARTING && node.storeTrouble().isEmpty() && !node.isOwnThread();
     }
 
     /** On the event loop. */

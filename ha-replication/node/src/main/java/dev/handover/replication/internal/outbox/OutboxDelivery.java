@@ -40,8 +40,8 @@ public final class OutboxDelivery {
     }
 
     private static final Logger LOG = Loggers.of(OutboxDelivery.class);
-    private static final int MOST_MESSAGES = 256;
-    private static final long MOST_BYTES = 1 << 20;
+    private static final int MAX_MESSAGES = 256;
+    private static final long MAX_BYTES = 1 << 20;
     /** A call that was faster is followed by one with twice as many messages; one that was slower, by half as many. */
     private static final long FAST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -211,7 +211,7 @@ public final class OutboxDelivery {
             if (state.has(deliveredUpTo)) {
                 acknowledge(now);
             } else if (now.confirmsLeadership()) {
-                call(now, state.oldest(count, MOST_BYTES));
+                call(now, state.oldest(count, MAX_BYTES));
             } else {
                 pause(UNCONFIRMED_NANOS);
             }
@@ -296,7 +296,7 @@ public final class OutboxDelivery {
         if (last < singleUpTo || nanos > SLOW_NANOS) {
             count = last < singleUpTo ? 1 : Math.max(1, count / 2);
         } else if (nanos < FAST_NANOS) {
-            count = Math.min(MOST_MESSAGES, 2 * count);
+            count = Math.min(MAX_MESSAGES, 2 * count);
         }
     }
 

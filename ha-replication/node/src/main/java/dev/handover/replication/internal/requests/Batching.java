@@ -22,7 +22,7 @@ public final class Batching {
     /** Without syncs, a batch waits only for the commit of at least this many commands. */
     private static final int FEW_COMMANDS = 4;
 
-    private static final int MOST_CREDIT = 16;
+    private static final int MAX_CREDIT = 16;
 
     /**
      * A wait in vain costs this many successful ones. Independent callers arrive in time in about half of all cases.
@@ -50,7 +50,7 @@ public final class Batching {
 
     private long untilNanos;
     private boolean hasWaited;
-    private int credit = MOST_CREDIT;
+    private int credit = MAX_CREDIT;
     private int commits;
 
     /** Notes that a command has arrived, from this node or from another one. */
@@ -85,7 +85,7 @@ public final class Batching {
             return true;
         }
         if (hasWaited) {
-            credit = complete ? Math.min(MOST_CREDIT, credit + 1) : Math.max(0, credit - PENALTY);
+            credit = complete ? Math.min(MAX_CREDIT, credit + 1) : Math.max(0, credit - PENALTY);
         }
         hasWaited = false;
         expected = 0;

@@ -46,7 +46,7 @@ public final class LevelRequests implements SharedStateLevel {
     private record Waiter(String feature, long deadlineNanos, CompletableFuture<Void> answer) {}
 
     private static final int LEVEL = FeatureLevels.SHARED_STATE;
-    private static final int MOST_WAITERS = 16_384;
+    private static final int MAX_WAITERS = 16_384;
     private static final long AGAIN_MILLIS = 20;
     private static final String SETTING = "maxFeatureLevel (handover.max-feature-level)";
 
@@ -89,7 +89,7 @@ public final class LevelRequests implements SharedStateLevel {
         }
         long timeoutNanos = replica.node().options().timeouts().command().toNanos();
         synchronized (this) {
-            if (waiters.size() < MOST_WAITERS) {
+            if (waiters.size() < MAX_WAITERS) {
                 waiters.add(new Waiter(feature, environment.nanoTime() + timeoutNanos, answer));
                 if (!looking) {
                     looking = true;

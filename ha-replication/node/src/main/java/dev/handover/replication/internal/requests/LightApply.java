@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * of the application runs for this, and it takes less time than waking the applier.
  */
 final class LightApply extends Task {
-    private static final int MOST_ENTRIES = 64;
-    private static final int MOST_BYTES = 16 << 10;
+    private static final int MAX_ENTRIES = 64;
+    private static final int MAX_BYTES = 16 << 10;
 
     private final GroupApplier.Task task;
 
@@ -33,7 +33,7 @@ final class LightApply extends Task {
     }
 
     private static boolean areSmallCommands(@Nullable List<LogEntry> entries) {
-        if (entries == null || entries.size() > MOST_ENTRIES) {
+        if (entries == null || entries.size() > MAX_ENTRIES) {
             return false;
         }
         long bytes = 0;
@@ -43,7 +43,7 @@ final class LightApply extends Task {
             }
             bytes += entry.payloadLength();
         }
-        return bytes <= MOST_BYTES;
+        return bytes <= MAX_BYTES;
     }
 
     private static boolean haveNoCallbacks(@Nullable Origin @Nullable [] waiting) {

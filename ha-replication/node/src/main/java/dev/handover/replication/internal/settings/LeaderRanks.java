@@ -41,14 +41,14 @@ public final class LeaderRanks {
 
     private static final int HASH_LENGTH = 4;
     private static final int HASHES = 36 * 36 * 36 * 36;
-    public static final int MOST_DECLINED = 51;
+    public static final int MAX_DECLINED = 51;
     private static final String ALL = "*";
 
     private LeaderRanks() {}
 
     /** Returns the value of {@link #DECLINES}. In those groups, the node ranks like one that drains. */
     public static String declining(Collection<GroupId> groups) {
-        return groups.size() > MOST_DECLINED
+        return groups.size() > MAX_DECLINED
                 ? ALL
                 : String.join(" ", groups.stream().map(LeaderRanks::hash).toList());
     }

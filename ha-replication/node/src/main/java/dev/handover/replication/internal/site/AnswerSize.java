@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
  * would keep the reports behind them waiting, and arrive after their question was given up. Any thread.
  */
 final class AnswerSize {
-    static final int LEAST_BYTES = 32 << 10;
+    static final int MIN_BYTES = 32 << 10;
     static final int FIRST_BYTES = 256 << 10;
-    static final int MOST_BYTES = 4 << 20;
+    static final int MAX_BYTES = 4 << 20;
 
     /** Time from an answer until the next question. It is half of the time for which a report counts as current. */
     private static final long TARGET_NANOS = TimeUnit.MILLISECONDS.toNanos(750);
@@ -28,9 +28,9 @@ final class AnswerSize {
         long tookNanos = Math.max(1, nowNanos - sentNanos);
         long fits = sentBytes * TARGET_NANOS / tookNanos;
         if (tookNanos <= TARGET_NANOS) {
-            limit = (int) Math.max(limit, Math.min(fits, Math.min(2L * limit, MOST_BYTES)));
-        } else if (sentBytes >= LEAST_BYTES) { // the size of a smaller one was not the reason
-            limit = (int) Math.max(LEAST_BYTES, Math.min(limit, fits));
+            limit = (int) Math.max(limit, Math.min(fits, Math.min(2L * limit, MAX_BYTES)));
+        } else if (sentBytes >= MIN_BYTES) { // the size of a smaller one was not the reason
+            limit = (int) Math.max(MIN_BYTES, Math.min(limit, fits));
         }
         sentBytes = 0;
         return limit;

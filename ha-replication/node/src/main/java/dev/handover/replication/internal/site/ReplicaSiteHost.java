@@ -75,7 +75,7 @@ public final class ReplicaSiteHost implements SiteHost {
         this.owner = owner;
         this.peers = peers;
         this.store = store;
-        excerpts = new Excerpts(new OwnFiles(), Math.min(AnswerSize.MOST_BYTES, maxMessageBytes / 2));
+        excerpts = new Excerpts(new OwnFiles(), Math.min(AnswerSize.MAX_BYTES, maxMessageBytes / 2));
     }
 
     private final class OwnFiles implements Excerpts.Files {

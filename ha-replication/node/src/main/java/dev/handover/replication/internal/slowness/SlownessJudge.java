@@ -57,7 +57,7 @@ final class SlownessJudge {
     private static final long RECOVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** Shorter syncs on other nodes count as this long, so that a sync of less than a millisecond is never slow. */
-    private static final double LEAST_SYNC_MICROS = 250;
+    private static final double MIN_SYNC_MICROS = 250;
 
     private static final double DRASTICALLY = 8;
     /** Syncs of a period are more than a chance sample if there are this many, or they fill a quarter of it. */
@@ -139,7 +139,7 @@ final class SlownessJudge {
                     peer,
                     own.medianMicros(),
                     report.syncMicros(),
-                    micros / Math.max(LEAST_SYNC_MICROS, report.syncMicros()),
+                    micros / Math.max(MIN_SYNC_MICROS, report.syncMicros()),
                     micros >= DRASTICALLY * report.syncMicros()));
         });
         boolean substantial = own.count() >= SUBSTANTIAL_SYNCS

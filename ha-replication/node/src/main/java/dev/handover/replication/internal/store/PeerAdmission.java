@@ -24,7 +24,7 @@ public final class PeerAdmission {
     /** Time for which a read answers further greetings of the same process. */
     private static final long VALID_MILLIS = 300;
 
-    private static final int MOST_READS = 256;
+    private static final int MAX_READS = 256;
 
     private final Environment environment;
     private final NodeId self;
@@ -77,7 +77,7 @@ public final class PeerAdmission {
         DatabaseMembers table = members;
         if (table == null || peer.node().equals(self) || admits(peer)) {
             return DONE;
-        } else if (reads.size() >= MOST_READS) {
+        } else if (reads.size() >= MAX_READS) {
             return CompletableFuture.completedFuture(false);
         }
         CompletableFuture<Boolean> read = environment.newFuture();

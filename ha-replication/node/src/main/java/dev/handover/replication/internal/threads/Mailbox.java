@@ -24,7 +24,7 @@ final class Mailbox {
 
     private static final Logger LOG = Loggers.of(Mailbox.class);
     private static final Task CLOSED = new Mark();
-    private static final int MOST_VISITED = 1 << 20;
+    private static final int MAX_VISITED = 1 << 20;
 
     /**
      * Whether {@link #heldUp} includes the tasks that the consumer has taken. This costs one or two memory barriers per
@@ -188,7 +188,7 @@ final class Mailbox {
     }
 
     private static void heldUp(@Nullable Task first, boolean forGood) {
-        int left = MOST_VISITED; // tasks that are posted again meanwhile could form a cycle
+        int left = MAX_VISITED; // tasks that are posted again meanwhile could form a cycle
         for (Task task = first; task != null && task != CLOSED && left > 0; task = task.next) {
             task.heldUp(forGood);
             left--;

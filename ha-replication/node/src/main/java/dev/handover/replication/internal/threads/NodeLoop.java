@@ -96,7 +96,7 @@ public final class NodeLoop extends Worker {
     /** Maximal interval between the ticks of an active replica, unless the node is slow. */
     public static final long TURN_NANOS = TickRotation.ROUNDS * TICK_NANOS;
     /** Bytes that each active group may keep in memory, regardless of the number of groups. */
-    private static final long LEAST_TAIL_BYTES = 64 << 10;
+    private static final long MIN_TAIL_BYTES = 64 << 10;
 
     private final Function<GroupId, @Nullable Member> byGroup;
     /** Runs a task on the transport's thread; returns false if that is not possible. */
@@ -391,7 +391,7 @@ public final class NodeLoop extends Worker {
     }
 
     private long tailShare() {
-        return Math.max(LEAST_TAIL_BYTES, tailBytes / ticked.size());
+        return Math.max(MIN_TAIL_BYTES, tailBytes / ticked.size());
     }
 
     private void checkBeats() {

@@ -19,7 +19,7 @@ import org.slf4j.event.Level;
 public final class SpareThreads {
     private static final Logger LOG = Loggers.of(SpareThreads.class);
     /** Maximal number of threads. If callbacks block all of them, further tasks wait. */
-    static final int MOST = 32;
+    static final int MAX = 32;
 
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -47,7 +47,7 @@ public final class SpareThreads {
     /** Starts more threads if tasks wait and none was begun since the last call. Called regularly. */
     public synchronized void growIfStarved() {
         if (!tasks.isEmpty() && begun == begunBefore) {
-            int more = Math.min(Math.max(1, threads.size()), MOST - threads.size());
+            int more = Math.min(Math.max(1, threads.size()), MAX - threads.size());
             for (int i = 0; i < more; i++) {
                 startThread();
             }

@@ -31,7 +31,7 @@ import org.slf4j.Logger;
  */
 public final class SnapshotTransfer {
     private static final Logger LOG = Loggers.of(SnapshotTransfer.class);
-    private static final long LEAST_TIMEOUT_NANOS = 10_000_000_000L;
+    private static final long MIN_TIMEOUT_NANOS = 10_000_000_000L;
 
     private final PendingRestores restores;
     private final ReplicaContext replica;
@@ -44,7 +44,7 @@ public final class SnapshotTransfer {
         this.replica = replica;
         this.restores = restores;
         timeoutNanos = Math.max(
-                LEAST_TIMEOUT_NANOS,
+                MIN_TIMEOUT_NANOS,
                 4 * replica.node().options().timeouts().failure().toNanos());
     }
 

@@ -136,7 +136,7 @@ class CommandChecksTest {
         "122, 1, kill, 200", "122, 1, pause, 1500", "221, 3, kill, 100", "221, 3, stop, 50",
         "221, 3, pause, 1200", "221, 3, isolate, 1200", "2221, 4, pause, 1200", "12, 1, pause, 1500"
     })
-    void shouldWaitOnlyOnceAndBrieflyForTheLastOldInstance(String releases, int old, String fault, long mostMillis)
+    void shouldWaitOnlyOnceAndBrieflyForTheLastOldInstance(String releases, int old, String fault, long maxMillis)
             throws Exception {
         start(releases, builder -> builder.replicas(3));
         submit(2, OLD);
@@ -147,7 +147,7 @@ class CommandChecksTest {
             default -> cluster.isolate("node-" + old);
         }
 
-        assertThat(millisFor(2, OLD)).isLessThan(mostMillis);
+        assertThat(millisFor(2, OLD)).isLessThan(maxMillis);
         assertThat(millisFor(2, OLD)).isLessThan(50);
     }
 

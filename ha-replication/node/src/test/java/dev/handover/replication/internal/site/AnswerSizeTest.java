@@ -35,10 +35,10 @@ class AnswerSizeTest {
             for (int i = 0; i < 8; i++) {
                 send(size.next(now), 100_000_000, 80);
             }
-            assertThat(size.next(now)).isEqualTo(AnswerSize.MOST_BYTES);
+            assertThat(size.next(now)).isEqualTo(AnswerSize.MAX_BYTES);
 
-            send(AnswerSize.MOST_BYTES, 10_000, 80);
-            assertThat(size.next(now)).isEqualTo(AnswerSize.LEAST_BYTES);
+            send(AnswerSize.MAX_BYTES, 10_000, 80);
+            assertThat(size.next(now)).isEqualTo(AnswerSize.MIN_BYTES);
         }
     }
 

@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 /** Nodes that measure, report and judge on a simulated clock, each at another moment of the interval. */
 final class JudgedNodes {
     /** More syncs in a period are not simulated. They would only make the median steadier. */
-    private static final int MOST_SYNCS = 15;
+    private static final int MAX_SYNCS = 15;
 
     private static final long INTERVAL_MICROS = SlownessJudge.INTERVAL_NANOS / 1000;
 
@@ -46,7 +46,7 @@ final class JudgedNodes {
 
         private void look() {
             long left = INTERVAL_MICROS;
-            for (int i = 0; i < Math.min(writes, MOST_SYNCS) && left > 0; i++) {
+            for (int i = 0; i < Math.min(writes, MAX_SYNCS) && left > 0; i++) {
                 long micros = (long) (syncMicros * jitter());
                 syncs.add(micros * 1000, files, bytesOfSync);
                 left -= micros;

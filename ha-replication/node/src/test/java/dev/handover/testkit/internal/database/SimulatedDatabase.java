@@ -88,7 +88,7 @@ public final class SimulatedDatabase {
                 applyLate(this, effect);
                 throw lost();
             }
-            long latency = random.nextLong(leastLatencyNanos, mostLatencyNanos + 1);
+            long latency = random.nextLong(leastLatencyNanos, maxLatencyNanos + 1);
             boolean early = random.nextBoolean(); // one wait instead of two, because waits are expensive
             sleep(process, early ? 0 : latency);
             if (!isUsable()) {
@@ -168,7 +168,7 @@ public final class SimulatedDatabase {
     private CompletableFuture<Boolean> change = new CompletableFuture<>();
 
     private long leastLatencyNanos = TimeUnit.MICROSECONDS.toNanos(200);
-    private long mostLatencyNanos = TimeUnit.MILLISECONDS.toNanos(2);
+    private long maxLatencyNanos = TimeUnit.MILLISECONDS.toNanos(2);
     private long bytesPerSecond = Long.MAX_VALUE;
     private double lostShare;
     private double lateShare;
@@ -200,7 +200,7 @@ public final class SimulatedDatabase {
     /** Sets the range of the time that a statement takes; by default 0.2 to 2 ms. */
     public void latency(Duration least, Duration most) {
         leastLatencyNanos = least.toNanos();
-        mostLatencyNanos = most.toNanos();
+        maxLatencyNanos = most.toNanos();
     }
 
     /** Limits the archive's content on each connection, in both directions; by default, there is no limit. */

@@ -120,10 +120,10 @@ final class SimulatedStoreTable implements StoreTable {
     }
 
     @Override
-    public boolean remove(String name, long stamp, int mostVersion) throws DatabaseException {
+    public boolean remove(String name, long stamp, int maxVersion) throws DatabaseException {
         return execute(rows -> {
             Row base = rows.get(name);
-            return base != null && base.stamp() == stamp && base.version() <= mostVersion && rows.remove(name, base);
+            return base != null && base.stamp() == stamp && base.version() <= maxVersion && rows.remove(name, base);
         });
     }
 

@@ -26,11 +26,11 @@ public sealed interface Item {
      * A lock that is held.
      *
      * @param waiting number of requests that wait
-     * @param next nodes of the first {@link #MOST_NEXT} of these requests, in the order in which they get the lock
+     * @param next nodes of the first {@link #MAX_NEXT} of these requests, in the order in which they get the lock
      */
     record Lock(String name, String owner, long sinceMillis, long token, int waiting, List<String> next)
             implements Item {
         /** Maximum number of waiting requests whose nodes are named. */
-        public static final int MOST_NEXT = 20;
+        public static final int MAX_NEXT = 20;
     }
 }

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  * @param map empty if the subject has none
  * @param prefix with which the names begin. For {@link Subject#VALUE} and {@link Subject#REMOVAL}, the whole key
  * @param after the last name of the previous page; null for the first page
- * @param limit maximum number of items, up to {@link #MOST_ITEMS}
+ * @param limit maximum number of items, up to {@link #MAX_ITEMS}
  * @param offset first byte of a {@link Subject#VALUE}
  * @param local whether the node reads its own copy as it is, without a leader
  */
 public record Question(
         Subject subject, String map, String prefix, @Nullable String after, int limit, int offset, boolean local) {
     /** Maximum number of items of a page. */
-    public static final int MOST_ITEMS = 10_000;
+    public static final int MAX_ITEMS = 10_000;
 
     /** What is read or done. Later releases can add cases at the end. */
     public enum Subject {
@@ -40,9 +40,9 @@ public record Question(
 
     /** Checks the numbers. */
     public Question {
-        if (limit < 1 || limit > MOST_ITEMS || offset < 0) {
+        if (limit < 1 || limit > MAX_ITEMS || offset < 0) {
             throw new IllegalArgumentException(
-                    "limit " + limit + " is not in 1.." + MOST_ITEMS + ", or offset " + offset + " is negative");
+                    "limit " + limit + " is not in 1.." + MAX_ITEMS + ", or offset " + offset + " is negative");
         }
     }
 

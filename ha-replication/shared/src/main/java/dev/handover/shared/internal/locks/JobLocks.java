@@ -46,7 +46,7 @@ public final class JobLocks {
     private static final String MOST = "most/";
     private static final String LEAST = "least/";
     /** The entries of older abandoned runs end with their time to live. */
-    private static final int MOST_ABANDONED = 1000;
+    private static final int MAX_ABANDONED = 1000;
 
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -141,7 +141,7 @@ public final class JobLocks {
     private void abandon(String id) {
         synchronized (abandoned) {
             abandoned.add(id);
-            if (abandoned.size() > MOST_ABANDONED) {
+            if (abandoned.size() > MAX_ABANDONED) {
                 abandoned.remove(abandoned.iterator().next());
             }
         }

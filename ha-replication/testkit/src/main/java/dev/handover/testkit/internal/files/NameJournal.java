@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NameJournal {
     /** Older changes become durable by themselves, as they do when a kernel writes its journal. */
-    private static final int MOST_PENDING = 256;
+    private static final int MAX_PENDING = 256;
 
     /** One name that was set or removed. Null stands for a name that does not exist. */
     record Edit(Directory directory, String name, @Nullable Inode before, @Nullable Inode after) {}
@@ -34,7 +34,7 @@ final class NameJournal {
 
     void add(boolean ordered, Edit... edits) {
         pending.add(new Change(List.of(edits), ordered));
-        if (pending.size() > MOST_PENDING) {
+        if (pending.size() > MAX_PENDING) {
             pending.remove();
         }
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** One side of a connection. It learns of the other side only by what arrives. */
 final class ConnectionEnd {
 
-    private static final int MOST_WAITING = 100_000;
+    private static final int MAX_WAITING = 100_000;
 
     /** The greeting of the other side. */
     final Hello peer;
@@ -50,7 +50,7 @@ final class ConnectionEnd {
     }
 
     boolean send(Envelope envelope) {
-        if (waiting.size() >= MOST_WAITING) {
+        if (waiting.size() >= MAX_WAITING) {
             return false;
         }
         transmit(end -> end.owner.received(envelope));

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class OverdueRequests {
     private static final Duration OVERDUE = Duration.ofSeconds(10);
     private static final Duration REMEMBERED = Duration.ofMinutes(1);
-    private static final int MOST_REMEMBERED = 1000;
+    private static final int MAX_REMEMBERED = 1000;
 
     private final LongSupplier nanoTime;
     private final Set<Request> running = ConcurrentHashMap.newKeySet();
@@ -70,7 +70,7 @@ final class OverdueRequests {
             if (running.remove(this) && isOverdue()) {
                 LateEnd end = new LateEnd(route.get(), nanoTime.getAsLong(), answered || streams.getAsBoolean());
                 synchronized (lateEnds) {
-                    if (lateEnds.size() == MOST_REMEMBERED) {
+                    if (lateEnds.size() == MAX_REMEMBERED) {
                         lateEnds.removeFirst();
                     }
                     lateEnds.add(end);

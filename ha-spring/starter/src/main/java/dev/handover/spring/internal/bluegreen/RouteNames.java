@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Names routes by method and pattern, without a new string for each request. Clients cannot add names. Any thread. */
 final class RouteNames {
     private static final List<String> METHODS = List.of("GET", "POST", "PUT", "PATCH", "DELETE", "HEAD", "OPTIONS");
-    private static final int MOST_CACHED = 4096;
+    private static final int MAX_CACHED = 4096;
 
     private final Map<String, List<String>> names = new ConcurrentHashMap<>();
 
@@ -26,7 +26,7 @@ final class RouteNames {
         List<String> known = names.get(pattern);
         if (known == null) {
             known = METHODS.stream().map(one -> one + " " + pattern).toList();
-            if (names.size() < MOST_CACHED) {
+            if (names.size() < MAX_CACHED) {
                 names.put(pattern, known);
             }
         }

@@ -20,7 +20,7 @@ final class Deliveries {
     /** A message whose last attempt is older no longer blocks the listener. */
     static final Duration BLOCKING = Duration.ofSeconds(10);
 
-    static final int MOST_OPEN = 10_000;
+    static final int MAX_OPEN = 10_000;
     private static final Duration REMEMBERED = Duration.ofMinutes(10);
 
     /** Gets the outcome of each message. */
@@ -149,7 +149,7 @@ final class Deliveries {
         if (message == null || !message.is(id)) {
             if (message != null) {
                 count(message);
-            } else if (open.size() >= MOST_OPEN) {
+            } else if (open.size() >= MAX_OPEN) {
                 Iterator<Open> oldest = open.values().iterator();
                 count(oldest.next());
                 oldest.remove();

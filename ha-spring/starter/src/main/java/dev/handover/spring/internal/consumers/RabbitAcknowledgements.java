@@ -42,7 +42,7 @@ final class RabbitAcknowledgements {
             long tag = ((Message) message).getMessageProperties().getDeliveryTag();
             Acknowledgement one = new Acknowledgement(deliveries, RabbitBroker.id((Message) message));
             watched.pendingByTag().put(tag, one);
-            watched.pendingByTag().headMap(tag - Deliveries.MOST_OPEN).clear();
+            watched.pendingByTag().headMap(tag - Deliveries.MAX_OPEN).clear();
             expected.add(one);
         }
         return expected;

@@ -44,7 +44,7 @@ import org.springframework.core.Ordered;
 public final class HandoverLifecycle implements SmartLifecycle, ApplicationListener<ApplicationReadyEvent>, Ordered {
     private static final Logger LOG = Loggers.of(HandoverLifecycle.class);
 
-    private static final int MOST_EQUAL_LINES = 3;
+    private static final int MAX_EQUAL_LINES = 3;
     private static final Duration MARGIN = Duration.ofSeconds(2);
 
     private final ApplicationContext context;
@@ -283,7 +283,7 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
                 ? "was handed over before the stop: " + status.leader() + " leads"
                 : "is not handed over before the stop: "
                         + (isAlone(log) ? "this instance is the only one in sync" : "no other instance has taken it");
-        boolean isRepeated = log.isElection() && logged.merge(text, 1, Integer::sum) > MOST_EQUAL_LINES;
+        boolean isRepeated = log.isElection() && logged.merge(text, 1, Integer::sum) > MAX_EQUAL_LINES;
         Loggers.log(LOG, isRepeated ? Level.DEBUG : Level.INFO, "{} {}", log.group(), text);
     }
 

@@ -27,7 +27,7 @@ import org.springframework.util.StringValueResolver;
 public final class JobMethod {
     private static final Logger LOG = Loggers.of(JobMethod.class);
     /** Looking at a stack is too slow for each call. */
-    private static final int MOST_INSPECTED_CALLS = 32;
+    private static final int MAX_INSPECTED_CALLS = 32;
     /** The frames by which the schedulers of Spring and of the JDK call their tasks. */
     private static final Set<String> SCHEDULERS = Set.of(
             "org.springframework.scheduling.support.ScheduledMethodRunnable",
@@ -36,7 +36,7 @@ public final class JobMethod {
             "java.util.concurrent.ScheduledThreadPoolExecutor$ScheduledFutureTask");
 
     /** An executor may discard tasks silently, whose calls are then never taken. */
-    private static final int MOST_OFFERS = 1024;
+    private static final int MAX_OFFERS = 1024;
 
     private final Method method;
     private final String label;
@@ -49,7 +49,7 @@ public final class JobMethod {
     private final AtomicInteger inspectedCalls = new AtomicInteger();
     private final Map<String, Job> jobs = new ConcurrentHashMap<>();
     /** The calls of the scheduler that are on their way to the thread of an {@code @Async} method. */
-    private final Queue<ScheduledCall> offered = new LinkedBlockingQueue<>(MOST_OFFERS);
+    private final Queue<ScheduledCall> offered = new LinkedBlockingQueue<>(MAX_OFFERS);
 
     JobMethod(Method method, Class<?> type, String label, StringValueResolver values) {
         timeLimit = timeLimit(method, values);
@@ -95,8 +95,8 @@ public final class JobMethod {
     /** Warns once if a scheduler makes this call by a schedule that Handover does not know. */
     void warnIfScheduledElsewhere() {
         if (!isScheduled
-                && inspectedCalls.get() < MOST_INSPECTED_CALLS
-                && inspectedCalls.incrementAndGet() <= MOST_INSPECTED_CALLS
+                && inspectedCalls.get() < MAX_INSPECTED_CALLS
+                && inspectedCalls.incrementAndGet() <= MAX_INSPECTED_CALLS
                 && StackWalker.getInstance()
                         .walk(frames -> frames.anyMatch(frame -> SCHEDULERS.contains(frame.getClassName())))
                 && !hasWarned.getAndSet(true)) {

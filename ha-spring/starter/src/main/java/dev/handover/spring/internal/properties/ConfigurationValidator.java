@@ -40,7 +40,7 @@ final class ConfigurationValidator {
     private static final String ROOT = "handover";
 
     /** Largest number of attempts, which bounds the search for any configuration. */
-    private static final int MOST = 50;
+    private static final int MAX = 50;
 
     private static final Pattern MISSING_BLANK = Pattern.compile("\\s*([A-Za-z0-9.-]+):(\\S.*)", Pattern.DOTALL);
 
@@ -67,7 +67,7 @@ final class ConfigurationValidator {
     /** Returns all mistakes, including those that were added before. */
     List<InvalidPropertyException> find() {
         HandoverProperties.parents().forEach(this::checkGroup);
-        for (int i = 0; i < MOST; i++) {
+        for (int i = 0; i < MAX; i++) {
             try {
                 HandoverProperties properties = bind();
                 right = properties;

@@ -60,7 +60,7 @@ public record GuardProperties(
     enum Order {
         ROUND_ROBIN,
         FAIL_OVER,
-        LEAST_LOADED
+        MIN_LOADED
     }
 
     /**

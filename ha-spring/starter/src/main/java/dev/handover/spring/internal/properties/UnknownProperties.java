@@ -29,7 +29,7 @@ public final class UnknownProperties {
      */
     private static final int SHORTEST_VARIABLE = 8;
 
-    private static final int MOST_SUGGESTIONS = 4;
+    private static final int MAX_SUGGESTIONS = 4;
     private static final Pattern SECRET = Pattern.compile("passw|secret|token|credential|key");
 
     private final Environment environment;
@@ -84,7 +84,7 @@ public final class UnknownProperties {
                 .filter(name -> name.startsWith(level) && name.indexOf('.', level.length()) < 0)
                 .toList();
         return (beside.isEmpty() ? longer : beside)
-                .stream().limit(MOST_SUGGESTIONS).toList();
+                .stream().limit(MAX_SUGGESTIONS).toList();
     }
 
     /** Returns the names of all properties, or those of one guard if the key is below it. */

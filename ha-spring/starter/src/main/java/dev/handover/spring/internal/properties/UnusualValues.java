@@ -25,7 +25,7 @@ final class UnusualValues {
      * Shortest plausible values. If a number without a unit gives a shorter time, it was probably meant as seconds or
      * more.
      */
-    private static final Map<String, Duration> LEAST = Map.ofEntries(
+    private static final Map<String, Duration> MIN = Map.ofEntries(
             Map.entry("handover.command-timeout", Duration.ofMillis(100)),
             Map.entry("handover.cache.time-to-live", Duration.ofSeconds(1)),
             Map.entry("handover.store-lease", Duration.ofSeconds(1)),
@@ -44,7 +44,7 @@ final class UnusualValues {
             Map.entry("handover.continuity.target.store-away", Duration.ofMillis(10)),
             Map.entry("handover.continuity.target.restored", Duration.ofMillis(500)));
 
-    private static final Map<String, Duration> LEAST_OF_GUARD = Map.of(
+    private static final Map<String, Duration> MIN_OF_GUARD = Map.of(
             "time-limit", Duration.ofMillis(10),
             "circuit-breaker.wait-duration-in-open-state", Duration.ofMillis(50));
 
@@ -56,14 +56,13 @@ final class UnusualValues {
      * @throws InvalidPropertyException names the key, the value and a remedy
      */
     static void refuse(HandoverProperties properties, Environment environment) {
-        new TreeMap<>(LEAST).forEach((key, least) -> checkUnit(environment, key, least));
+        new TreeMap<>(MIN).forEach((key, least) -> checkUnit(environment, key, least));
         properties.guards().forEach((name, guard) -> {
             String key = GuardProperties.PREFIX
                     + (ConfigurationPropertyName.isValid(name) && name.indexOf('.') < 0
                             ? "." + name
                             : "[" + name + "]");
-            new TreeMap<>(LEAST_OF_GUARD)
-                    .forEach((setting, least) -> checkUnit(environment, key + "." + setting, least));
+            new TreeMap<>(MIN_OF_GUARD).forEach((setting, least) -> checkUnit(environment, key + "." + setting, least));
             String breaker = GuardProperties.PREFIX + "." + name + ".circuit-breaker.";
             checkPercentage(
                     breaker + "failure-rate-threshold", guard.circuitBreaker().failureRateThreshold());

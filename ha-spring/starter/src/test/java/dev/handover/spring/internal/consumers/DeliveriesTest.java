@@ -111,7 +111,7 @@ class DeliveriesTest {
 
     @Test
     void shouldCountTheOldestMessageWhenTooManyAreOpen() {
-        for (int number = 0; number <= Deliveries.MOST_OPEN; number++) {
+        for (int number = 0; number <= Deliveries.MAX_OPEN; number++) {
             deliveries.failed(new Id(number));
         }
 

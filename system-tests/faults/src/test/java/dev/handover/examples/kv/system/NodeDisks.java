@@ -25,7 +25,7 @@ final class NodeDisks implements AutoCloseable {
     /** What the file system itself may need for a large file, and what others may write while it is made. */
     private static final long UNCERTAIN_BYTES = 4 << 20;
 
-    private static final int MOST_ATTEMPTS = 10;
+    private static final int MAX_ATTEMPTS = 10;
     private static final String NO_SPACE = "No space left";
     private static final String FILLER = "filler";
 
@@ -104,7 +104,7 @@ final class NodeDisks implements AutoCloseable {
         String refused;
         int attempts = 0;
         while ((refused = allocate(filler, usable(place) - leftBytes - UNCERTAIN_BYTES)) != null) {
-            if (++attempts == MOST_ATTEMPTS || !refused.contains(NO_SPACE)) {
+            if (++attempts == MAX_ATTEMPTS || !refused.contains(NO_SPACE)) {
                 throw new IOException(refused);
             }
             free(node); // what there was before another file grew, such as a journal that is being made

@@ -36,7 +36,7 @@ final class Soak implements AutoCloseable {
     private static final Duration RECOVERY = Duration.ofSeconds(60).multipliedBy(SoakFault.SLOWER);
 
     private static final int KEYS_PER_READ = 50;
-    private static final int MOST_AT_A_TIME = 3;
+    private static final int MAX_AT_A_TIME = 3;
 
     private final Path directory;
     private final SoakSummary summary;
@@ -153,7 +153,7 @@ final class Soak implements AutoCloseable {
 
     /** Some faults on top of each other, and the way back. */
     private void episode() throws Exception {
-        int count = random.nextInt(10) < 6 ? 1 : 2 + random.nextInt(MOST_AT_A_TIME - 1);
+        int count = random.nextInt(10) < 6 ? 1 : 2 + random.nextInt(MAX_AT_A_TIME - 1);
         long from = System.nanoTime();
         List<Mischief.Ongoing> begun = new ArrayList<>();
         for (int i = 0; i < count; i++) {

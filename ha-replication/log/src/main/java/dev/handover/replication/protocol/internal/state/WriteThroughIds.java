@@ -17,7 +17,7 @@ public final class WriteThroughIds {
     /** Gives an id the version 8. Random ones have the version 4. */
     private static final int TAG = 0x7774_8001;
 
-    private static final long MOST_EPOCHS = 0xffff_ffffL;
+    private static final long MAX_EPOCHS = 0xffff_ffffL;
 
     private WriteThroughIds() {}
 
@@ -38,7 +38,7 @@ public final class WriteThroughIds {
 
     /** Returns the nonce of the configuration that directly follows this one. */
     public static UUID nonceAfter(Configuration base, long nextEpoch, UUID random) {
-        return always(base.leader()) ? tagged(Math.min(MOST_EPOCHS, nextEpoch - unbrokenSince(base)), random) : random;
+        return always(base.leader()) ? tagged(Math.min(MAX_EPOCHS, nextEpoch - unbrokenSince(base)), random) : random;
     }
 
     /** Returns the first epoch from which all earlier leaders have always written through; at most the present one. */
