@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class DeployCommand {
     private static final Duration START = Duration.ofMinutes(10);
     /** Advice is held back for this long, because most obstacles end by themselves while instances start. */
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration PROGRESS_TIMEOUT = Duration.ofMinutes(1);
 
     private static final Duration LONGEST_RUN = Duration.ofHours(1);
     private static final Duration POLL = Duration.ofSeconds(1);
@@ -226,7 +226,7 @@ final class DeployCommand {
                 output.say("warning: after " + START.toMinutes() + " min, " + progress
                         + "; the trial is requested with fewer instances than " + record.live() + " has");
                 acceptsFewer = true;
-                deadlineNanos = now + PATIENCE.toNanos();
+                deadlineNanos = now + PROGRESS_TIMEOUT.toNanos();
             } else if (isLate) {
                 throw timedOut(progress + advice);
             }
@@ -248,7 +248,7 @@ final class DeployCommand {
                         ? "; no instance answers; those of earlier releases do not know --deploy"
                         : "; " + answer.text();
             }
-            show(now - progressNanos < PATIENCE.toNanos() ? progress : progress + advice);
+            show(now - progressNanos < PROGRESS_TIMEOUT.toNanos() ? progress : progress + advice);
             record = StoredSwitch.read(store, service);
         }
         return record;

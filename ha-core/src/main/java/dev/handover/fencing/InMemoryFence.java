@@ -46,10 +46,10 @@ public final class InMemoryFence implements FencingGuard {
      */
     public InMemoryFence(String resource, Duration timeout, long highest) {
         this.resource = Objects.requireNonNull(resource, "resource is null; name what the fence protects");
-        this.timeout = Objects.requireNonNull(timeout, "patience is null; use Duration.ZERO for none");
+        this.timeout = Objects.requireNonNull(timeout, "timeout is null; use Duration.ZERO for none");
         if (timeout.isNegative()) {
             throw new IllegalArgumentException(
-                    "patience " + timeout + " of '" + resource + "' is negative; use 0 or more");
+                    "timeout " + timeout + " of '" + resource + "' is negative; use 0 or more");
         }
         if (highest < 0) {
             throw new IllegalArgumentException(

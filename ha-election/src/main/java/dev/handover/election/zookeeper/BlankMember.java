@@ -40,9 +40,9 @@ final class BlankMember {
      * Returns what to do.
      *
      * @param answers the votes of the other members that answer
-     * @param patient whether to wait for members that do not answer before an ensemble starts for the first time
+     * @param awaitsAll whether to wait for members that do not answer before an ensemble starts for the first time
      */
-    Advice advise(Map<Integer, EnsembleVote> answers, boolean patient) {
+    Advice advise(Map<Integer, EnsembleVote> answers, boolean awaitsAll) {
         int majority = members / 2 + 1;
         if (leader(answers.values()) != null) {
             return Advice.FOLLOW;
@@ -56,7 +56,7 @@ final class BlankMember {
             int missing = majority - withData;
             return withData > 0 && allAnswer && blank.headMap(self).size() < missing ? Advice.VOTE : Advice.WAIT;
         }
-        return blank.size() + 1 >= majority && (allAnswer || !patient) ? Advice.VOTE : Advice.WAIT;
+        return blank.size() + 1 >= majority && (allAnswer || !awaitsAll) ? Advice.VOTE : Advice.WAIT;
     }
 
     /** Returns whether another member with data has been seen. */

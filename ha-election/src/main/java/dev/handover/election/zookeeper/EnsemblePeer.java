@@ -27,7 +27,7 @@ final class EnsemblePeer extends QuorumPeer {
     private static final Logger LOG = Loggers.of(EnsemblePeer.class);
     private static final long NO_DATA = -1; // last transaction of a database that ZooKeeper does not trust
     private static final long ASK_MILLIS = 200;
-    private static final long ASK_PATIENTLY_MILLIS = 1000; // the member that answers logs each question
+    private static final long ASK_SLOWLY_MILLIS = 1000; // the member that answers logs each question
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Path directory;
@@ -79,8 +79,8 @@ final class EnsemblePeer extends QuorumPeer {
             try (Ballots ballots = new Ballots(others)) {
                 while (isRunning()) {
                     Map<Integer, EnsembleVote> answers = ballots.ask();
-                    boolean patient = System.nanoTime() - begun < TIMEOUT_NANOS;
-                    Advice advice = blank.advise(answers, patient);
+                    boolean awaitsAll = System.nanoTime() - begun < TIMEOUT_NANOS;
+                    Advice advice = blank.advise(answers, awaitsAll);
                     EnsembleVote leader = blank.leader(answers.values());
                     if (advice == Advice.VOTE) {
                         return vote();
@@ -89,7 +89,7 @@ final class EnsemblePeer extends QuorumPeer {
                         return follow(leader);
                     }
                     explain(answers);
-                    Thread.sleep(patient ? ASK_MILLIS : ASK_PATIENTLY_MILLIS);
+                    Thread.sleep(awaitsAll ? ASK_MILLIS : ASK_SLOWLY_MILLIS);
                 }
                 return getCurrentVote();
             } finally {

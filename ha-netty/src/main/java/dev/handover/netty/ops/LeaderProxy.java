@@ -58,7 +58,7 @@ public final class LeaderProxy implements AutoCloseable {
     private static final int CONNECT_MILLIS = 1000;
 
     final LeaderRoute route;
-    final long patienceNanos;
+    final long leaderWaitNanos;
     final Loop loop = new Loop("leader-proxy");
     final LongAdder abandoned = new LongAdder();
     final LongAdder bytesToLeader = new LongAdder();
@@ -78,7 +78,7 @@ public final class LeaderProxy implements AutoCloseable {
 
     private LeaderProxy(Builder options) throws IOException {
         route = options.route;
-        patienceNanos = options.patience.toNanos();
+        leaderWaitNanos = options.patience.toNanos();
         maxConnections = options.maxConnections;
         closeDeposed = options.closeDeposed;
         try {

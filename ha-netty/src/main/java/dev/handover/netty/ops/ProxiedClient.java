@@ -21,7 +21,7 @@ final class ProxiedClient {
     ProxiedClient(LeaderProxy proxy, Channel client) {
         this.proxy = proxy;
         this.client = client;
-        deadlineNanos = System.nanoTime() + proxy.patienceNanos;
+        deadlineNanos = System.nanoTime() + proxy.leaderWaitNanos;
         toLeader = new Pipe(proxy.bytesToLeader);
         client.pipeline().addLast(toLeader);
     }

@@ -21,7 +21,7 @@ final class Cluster implements AutoCloseable {
     /** The address at which pods reach programs that run {@link #inNetwork}. */
     static final String ADDRESS = "10.244.0.1";
 
-    static final Duration PATIENCE = Duration.ofMinutes(8);
+    static final Duration WAIT_LIMIT = Duration.ofMinutes(8);
 
     private static final Path PROGRAMS = Path.of(Objects.requireNonNullElse(
             System.getenv("HANDOVER_KUBERNETES"), System.getProperty("user.home") + "/.cache/handover/kubernetes/bin"));
@@ -81,7 +81,7 @@ final class Cluster implements AutoCloseable {
         return Program.of(PROGRAMS + "/kubectl")
                 .with(arguments)
                 .under(asAdministrator())
-                .limit(PATIENCE);
+                .limit(WAIT_LIMIT);
     }
 
     String kubectl(String... arguments) {

@@ -173,7 +173,7 @@ class DeploymentIT {
     @Order(5)
     void shouldKeepServingBesideAVersionThatCrashes() {
         cluster.kubectl("set", "image", DEPLOYMENT, "orders=" + IMAGE + "crashes");
-        Await.until("two crashes", Cluster.PATIENCE, () -> podsAfterAPause(
+        Await.until("two crashes", Cluster.WAIT_LIMIT, () -> podsAfterAPause(
                         "-o", "jsonpath={range .items[*]}{..image} {..restartCount}{\"\\n\"}{end}")
                 .lines()
                 .anyMatch(pod -> pod.matches(".*crashes [2-9]")));
@@ -258,7 +258,7 @@ class DeploymentIT {
 
     /** Waits until that many new pods are ready. Fails at once, with their logs, if one of them has ended. */
     private static void awaitStart(String selector, int ready) {
-        Await.until(ready + " ready pods with " + selector, Cluster.PATIENCE, () -> {
+        Await.until(ready + " ready pods with " + selector, Cluster.WAIT_LIMIT, () -> {
             String pods = podsAfterAPause("--no-headers", "--selector=" + selector);
             if (Pattern.compile("Err|BackOff|OOMKilled|Completed| ago\\)")
                     .matcher(pods)
@@ -276,7 +276,7 @@ class DeploymentIT {
     private static void awaitLogOfBlue(String outcome, String reason) {
         String since = "--since-time=" + Instant.now();
         List<String> ends = new ArrayList<>();
-        Await.until("the end of the switch", Cluster.PATIENCE, () -> {
+        Await.until("the end of the switch", Cluster.WAIT_LIMIT, () -> {
             last(Duration.ofSeconds(3));
             return ends.addAll(cluster.kubectl("logs", "--selector=colour=blue", "--tail=-1", since)
                     .lines()
@@ -308,14 +308,14 @@ class DeploymentIT {
                         cluster.kubectl("get", "pod", pod, "-o", "jsonpath={.status.containerStatuses[0].containerID}"))
                 .toList();
         containers.parallelStream().forEach(cluster::kill);
-        Await.until("new containers", Cluster.PATIENCE, () -> containers.stream()
+        Await.until("new containers", Cluster.WAIT_LIMIT, () -> containers.stream()
                 .noneMatch(podsAfterAPause("-o", "jsonpath={..containerStatuses[0].containerID}")::contains));
         awaitThreeReady();
     }
 
     private static void awaitThreeReady() {
         cluster.kubectl("rollout", "status", DEPLOYMENT, "--timeout=7m");
-        Await.until("three ready pods", Cluster.PATIENCE, () -> {
+        Await.until("three ready pods", Cluster.WAIT_LIMIT, () -> {
             List<String> pods = podsAfterAPause("--no-headers").lines().toList();
             return pods.size() == 3 && pods.stream().allMatch(pod -> pod.matches("\\S+ +1/1 +Running .*"));
         });
@@ -327,7 +327,7 @@ class DeploymentIT {
     /** Waits until both pages have answered ten times in a row, and the job has run. */
     private static void awaitService(long since) {
         for (String page : List.of(PLAIN, ORDER)) {
-            Await.until("answers of " + page, Cluster.PATIENCE, () -> {
+            Await.until("answers of " + page, Cluster.WAIT_LIMIT, () -> {
                 last(Duration.ofMillis(500));
                 List<Request> all = requests(page, since);
                 return all.size() >= 10

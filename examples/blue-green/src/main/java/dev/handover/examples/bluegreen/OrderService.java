@@ -61,7 +61,7 @@ final class OrderService implements AutoCloseable, BlueGreenHooks {
     private static final int CONNECTIONS = 16;
     private static final Duration ENOUGH = Duration.ofSeconds(3);
     private static final int REST_MILLIS = 10;
-    private static final int PATIENCE_SECONDS = 10;
+    private static final int TIMEOUT_SECONDS = 10;
 
     private final Options options;
     private final TrafficMonitor traffic = new TrafficMonitor();
@@ -143,7 +143,7 @@ final class OrderService implements AutoCloseable, BlueGreenHooks {
         // before any client is served: otherwise the HTTP client, which forwards orders, would be used for the first
         // time when the other version is live
         CompletableFuture.allOf(rehearse("127.0.0.1:" + options.httpPort(), -2, CONNECTIONS))
-                .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     /**
@@ -196,7 +196,7 @@ final class OrderService implements AutoCloseable, BlueGreenHooks {
 
     private HttpRequest order(String address, String id) {
         return HttpRequest.newBuilder(URI.create("http://" + address + "/orders/" + id))
-                .timeout(Duration.ofSeconds(PATIENCE_SECONDS))
+                .timeout(Duration.ofSeconds(TIMEOUT_SECONDS))
                 .header(FORWARDED, node.id().value())
                 .POST(HttpRequest.BodyPublishers.noBody())
                 .build();
@@ -224,7 +224,7 @@ final class OrderService implements AutoCloseable, BlueGreenHooks {
                 if (path.startsWith("/orders/")) {
                     answer = order(path.substring("/orders/".length()), exchange);
                 } else if (path.equals("/orders")) {
-                    answer = text(log.query(new byte[0]).get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+                    answer = text(log.query(new byte[0]).get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
                 } else if (path.equals("/status")) {
                     SwitchStatus status = blueGreen.status();
                     answer = status.colour() + " " + status.version() + " live=" + status.live() + " step="
@@ -274,7 +274,7 @@ final class OrderService implements AutoCloseable, BlueGreenHooks {
                 Thread.sleep(options.workMillis());
             }
             String number =
-                    text(log.submit(id.getBytes(StandardCharsets.UTF_8)).get(PATIENCE_SECONDS, TimeUnit.SECONDS));
+                    text(log.submit(id.getBytes(StandardCharsets.UTF_8)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
             failed = false;
             return number + " " + options.version();
         } finally {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * or have to wait, and whether the leader itself has the problem. {@link ConfigurationChanges} makes the proposals.
  *
  * <p>A member that is silent or stuck is removed early enough that callers who wait for a commit get their answer
- * within {@code failureTimeout}, see {@link ProtocolOptions#patienceNanos}. The failure detector adds time for a
+ * within {@code failureTimeout}, see {@link ProtocolOptions#maxStallNanos}. The failure detector adds time for a
  * node that has lately been slow (R34).
  *
  * <p>Hysteresis prevents frequent changes. A learner is admitted when it has reached, within {@code failureTimeout},
@@ -77,10 +77,10 @@ final class InSyncPolicy {
         } else if (hurries && isQuiet(follower)) {
             return "silent";
         } else if (!isHeard(follower)) {
-            boolean longEnough = state.now - follower.lastHeardNanos > patienceNanos(follower);
+            boolean longEnough = state.now - follower.lastHeardNanos > maxStallNanos(follower);
             return longEnough ? "silent" : null;
         } else if (follower.match < state.log.lastIndex()
-                && state.now - follower.movedNanos > patienceNanos(follower)) {
+                && state.now - follower.movedNanos > maxStallNanos(follower)) {
             return "stuck";
         }
         return state.now - follower.caughtUpNanos > 4 * timeoutNanos(follower) ? "slow" : null;
@@ -94,7 +94,7 @@ final class InSyncPolicy {
     String whyAwaited(FollowerProgress follower) {
         boolean silent = !isHeard(follower);
         boolean stuck = !follower.resting
-                && state.now - follower.movedNanos > state.patienceNanos(follower.id.node())
+                && state.now - follower.movedNanos > state.maxStallNanos(follower.id.node())
                 && follower.match < state.log.lastIndex();
         if (!silent && !stuck) {
             return null;
@@ -108,12 +108,12 @@ final class InSyncPolicy {
      * waits one {@code failureTimeout} longer, because the others take over within that time. After a removal,
      * they need another one, because they may learn of its epoch only when they try.
      */
-    private long patienceNanos(FollowerProgress follower) {
+    private long maxStallNanos(FollowerProgress follower) {
         NodeId node = follower.id.node();
         int timeouts = losesLinks ? 2 : inMinority ? 1 : 0;
         return timeouts == 0
-                ? state.patienceNanos(node)
-                : state.options.patienceNanos()
+                ? state.maxStallNanos(node)
+                : state.options.maxStallNanos()
                         + state.graceNanos(node)
                         + timeouts * state.options.failureTimeoutNanos();
     }
@@ -319,7 +319,7 @@ final class InSyncPolicy {
     }
 
     boolean isHeard(FollowerProgress follower) {
-        return follower.resting || state.now - follower.lastHeardNanos <= state.patienceNanos(follower.id.node());
+        return follower.resting || state.now - follower.lastHeardNanos <= state.maxStallNanos(follower.id.node());
     }
 
     /** A replica was heard, or all are judged again from the beginning. No check of the store is needed. */

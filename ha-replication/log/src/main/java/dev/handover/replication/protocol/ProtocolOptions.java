@@ -118,7 +118,7 @@ public record ProtocolOptions(
      * Returns how long a member may be silent or make no progress before it is removed (R7). The rest of
      * {@code failureTimeout} is for noticing this and for the compare-and-set.
      */
-    long patienceNanos() {
+    long maxStallNanos() {
         return failureTimeoutNanos / 5 * 4;
     }
 

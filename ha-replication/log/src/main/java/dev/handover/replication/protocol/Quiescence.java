@@ -76,7 +76,7 @@ final class Quiescence {
     void unvouched(FollowerProgress follower, long heardNanos) {
         if (!outlasts(heardNanos, follower.pledgeNanos)) {
             follower.wake(heardNanos, state.now);
-        } else if (state.now - heardNanos > state.options.patienceNanos()) {
+        } else if (state.now - heardNanos > state.options.maxStallNanos()) {
             follower.silentUntilNanos = state.now + state.options.failureTimeoutNanos() / 2;
         }
     }

@@ -109,7 +109,7 @@ final class ReplicaState {
         leases = new Leases(this);
         pledges = new Pledges(() -> now, this::send);
         preference = new Preference(this);
-        disk = new OwnDisk(log, () -> options.patienceNanos() + detector.ownGraceNanos(now), () -> now);
+        disk = new OwnDisk(log, () -> options.maxStallNanos() + detector.ownGraceNanos(now), () -> now);
         contact = new PeerContact(this);
         applier = new OwnApplier(this, recovered);
         readiness = new ReadinessReports(this);
@@ -133,15 +133,15 @@ final class ReplicaState {
 
     /** R34: returns after how much silence that node has missed a heartbeat without an explanation. */
     long quietNanos(NodeId peer) {
-        return Math.max(options.quietNanos(), Math.min(detector.explainedNanos(peer, now), patienceNanos(peer)));
+        return Math.max(options.quietNanos(), Math.min(detector.explainedNanos(peer, now), maxStallNanos(peer)));
     }
 
     /**
      * R7: returns how long a member on that node may be silent, or make no progress. It gets less grace than a leader,
      * because a removal costs little, and the leader's tasks end when nothing confirms them for four failure timeouts.
      */
-    long patienceNanos(NodeId peer) {
-        return options.patienceNanos() + Math.min(graceNanos(peer), 2 * options.failureTimeoutNanos());
+    long maxStallNanos(NodeId peer) {
+        return options.maxStallNanos() + Math.min(graceNanos(peer), 2 * options.failureTimeoutNanos());
     }
 
     /** R34: returns the time between two heartbeats or repeated questions. More of them make a slow node slower. */

@@ -59,7 +59,7 @@ final class TransferTriggers {
         // R15: this replica will stop when its last segment is full, so enough others must be there to continue without
         // it
         Configuration configuration = leadership.configuration();
-        boolean full = state.disk.lacksRoomForNanos() > state.options.patienceNanos()
+        boolean full = state.disk.lacksRoomForNanos() > state.options.maxStallNanos()
                 && configuration.inSync().size() > configuration.minInSync()
                 && !targets.withRoom().isEmpty();
         if (!full && state.applier.whyGiveUp() != null) {

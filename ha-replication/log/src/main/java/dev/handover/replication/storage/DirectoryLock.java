@@ -114,7 +114,7 @@ final class DirectoryLock implements Closeable {
 
     private static DirectoryLock lock(Path directory) throws IOException {
         Path path = directory.resolve(FILE);
-        FileChannel channel = PatientOpening.open(
+        FileChannel channel = RetriedOpening.open(
                 path,
                 () -> FileChannel.open(
                         path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE));

@@ -116,14 +116,14 @@ interface Disk {
         public WritableFile open(Path path) throws IOException {
             return writing(
                     path,
-                    PatientOpening.open(
+                    RetriedOpening.open(
                             path, () -> FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.CREATE)),
                     false);
         }
 
         @Override
         public WritableFile openForBlocks(Path path) throws IOException {
-            return PatientOpening.open(path, () -> {
+            return RetriedOpening.open(path, () -> {
                 FileChannel direct = DirectAccess.open(path, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
                 return direct == null ? open(path) : writing(path, direct, true);
             });
@@ -185,7 +185,7 @@ interface Disk {
                 return new DeletableFile(path);
             }
             // deliberately not a channel: an interrupt of one thread that reads would close it for all threads
-            RandomAccessFile file = PatientOpening.open(path, () -> new RandomAccessFile(path.toFile(), "r"));
+            RandomAccessFile file = RetriedOpening.open(path, () -> new RandomAccessFile(path.toFile(), "r"));
             return new ReadableFile() {
                 @Override
                 public long length() throws IOException {
@@ -232,7 +232,7 @@ interface Disk {
                 }
                 // Only the opening is repeated: after a failed fsync, a second one can succeed without writing.
                 try (FileChannel channel =
-                        PatientOpening.open(directory, () -> FileChannel.open(directory, StandardOpenOption.READ))) {
+                        RetriedOpening.open(directory, () -> FileChannel.open(directory, StandardOpenOption.READ))) {
                     channel.force(true);
                 }
             } catch (IOException e) {

@@ -170,11 +170,11 @@ final class RegisterClient extends TurnThread implements Registers {
     @Override
     protected long timeoutNanos() {
         long now = environment.nanoTime();
-        long patience = Math.min(IDLE_NANOS, proposer.nanosUntilDue(now));
+        long waitNanos = Math.min(IDLE_NANOS, proposer.nanosUntilDue(now));
         for (long due : news.values()) {
-            patience = Math.min(patience, due - now);
+            waitNanos = Math.min(waitNanos, due - now);
         }
-        return Math.max(BUSY_NANOS, patience);
+        return Math.max(BUSY_NANOS, waitNanos);
     }
 
     @Override

@@ -32,14 +32,14 @@ class ScarceDescriptorsTest {
     void shouldWaitForADescriptorAndGiveUpInTheEnd() throws IOException {
         AtomicInteger attempts = new AtomicInteger();
         Path file = directory.resolve("x");
-        assertThat(PatientOpening.open(file, () -> {
+        assertThat(RetriedOpening.open(file, () -> {
                     if (attempts.incrementAndGet() < 4) {
                         throw new FileSystemException(file.toString(), null, "Too many open files");
                     }
                     return "opened";
                 }))
                 .isEqualTo("opened");
-        assertThatThrownBy(() -> PatientOpening.open(
+        assertThatThrownBy(() -> RetriedOpening.open(
                         file,
                         () -> {
                             throw new FileSystemException(file.toString(), null, "Too many open files");
@@ -51,7 +51,7 @@ class ScarceDescriptorsTest {
     @Test
     void shouldNotWaitForWhatDoesNotPass() {
         AtomicInteger attempts = new AtomicInteger();
-        assertThatThrownBy(() -> PatientOpening.open(directory, () -> {
+        assertThatThrownBy(() -> RetriedOpening.open(directory, () -> {
                     attempts.incrementAndGet();
                     throw new FileSystemException(directory.toString(), null, "Input/output error");
                 }))
@@ -78,7 +78,7 @@ class ScarceDescriptorsTest {
         public static void main(String[] arguments) throws Exception {
             IoErrors.reason(new IOException("Too many open files")); // the classes must be loaded before
             AtomicInteger attempts = new AtomicInteger();
-            PatientOpening.open(Path.of("the/first/one"), () -> {
+            RetriedOpening.open(Path.of("the/first/one"), () -> {
                 if (attempts.incrementAndGet() == 1) {
                     throw new IOException("Too many open files");
                 }

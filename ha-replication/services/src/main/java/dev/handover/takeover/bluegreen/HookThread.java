@@ -20,7 +20,7 @@ final class HookThread {
     private static final Logger LOG = Loggers.of(HookThread.class);
     private static final Duration CLOSE = Duration.ofSeconds(2);
     /** Time for an interrupted hook to return, so that the next one can begin. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration HOOK_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration IDLE = Duration.ofMinutes(1);
 
@@ -123,7 +123,7 @@ final class HookThread {
         if (running == null) {
             start(run);
         } else {
-            run.allow(time.compareTo(PATIENCE) < 0 ? time : PATIENCE);
+            run.allow(time.compareTo(HOOK_TIMEOUT) < 0 ? time : HOOK_TIMEOUT);
             next = run;
         }
     }

@@ -115,7 +115,7 @@ public final class GroupArchiver implements UploadProgress {
         watch = new UploadWatch(environment);
         ArchiveStore store = new MeteredStore(given, watch);
         BlockedReporter blocked = new BlockedReporter(this::publishStep);
-        UploadTimes times = source.isDisposable() ? UploadTimes.prompt(settings.interval()) : UploadTimes.PATIENT;
+        UploadTimes times = source.isDisposable() ? UploadTimes.prompt(settings.interval()) : UploadTimes.WITH_DISKS;
         backoff = new StoreBackoff(blocked, times.retryNanos());
         KeyCheck keyCheck = new KeyCheck(
                 store,

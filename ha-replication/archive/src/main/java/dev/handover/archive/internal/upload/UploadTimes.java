@@ -15,7 +15,7 @@ record UploadTimes(long lookNanos, long gapStepNanos, long gapNanos, long retryN
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
     /** For nodes whose disks have the entries, too. Few requests and no gap matter more than a lag. */
-    static final UploadTimes PATIENT =
+    static final UploadTimes WITH_DISKS =
             new UploadTimes(StandbyMonitor.CHECK_NANOS, SECOND, GapDelay.LONGEST_NANOS, 15 * SECOND);
 
     /** For disposable nodes, which lose what is not archived if they all fail. */

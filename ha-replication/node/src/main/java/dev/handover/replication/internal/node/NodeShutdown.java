@@ -164,17 +164,17 @@ public final class NodeShutdown {
 
     /** Waits until the holders of shared locks have given them back. Other groups are transferred meanwhile. */
     private void releaseLocks(Collection<Replica> leaving) {
-        Duration patience = node.options().timeouts().drain();
+        Duration drainTimeout = node.options().timeouts().drain();
         CompletableFuture<Void> released = CompletableFuture.allOf(leaving.stream()
                 .map(Replica::hosted)
                 .filter(Objects::nonNull)
-                .map(hosted -> hosted.finish(patience))
+                .map(hosted -> hosted.finish(drainTimeout))
                 .toArray(CompletableFuture[]::new));
         if (!released.isDone()) {
             for (Replica replica : leaving) {
                 if (replica.hosted() == null) { // if all nodes stop, this one may have to lead to release its locks
-                    node.loop()
-                            .run(() -> replica.shutdown().prepareStop(new CompletableFuture<>(), patience.toNanos()));
+                    node.loop().run(() -> replica.shutdown()
+                            .prepareStop(new CompletableFuture<>(), drainTimeout.toNanos()));
                 }
             }
             environment.join(released);

@@ -53,7 +53,7 @@ final class OtherBuilds {
     private final ReplicaContext replica;
     private final CheckHost host;
     private final Build own;
-    private final long patienceNanos;
+    private final long maxSilenceNanos;
     private final Map<NodeId, Peer> peers = new TreeMap<>();
     private final List<Peer> differing = new ArrayList<>();
 
@@ -61,7 +61,7 @@ final class OtherBuilds {
         this.replica = replica;
         this.host = host;
         this.own = own;
-        patienceNanos = 2 * replica.node().options().timeouts().failure().toNanos();
+        maxSilenceNanos = 2 * replica.node().options().timeouts().failure().toNanos();
     }
 
     /** Returns the replicas of other builds, with or without a veto. */
@@ -181,7 +181,7 @@ final class OtherBuilds {
 
     /** A replica that stays in sync gets twice the time, because the leader still hears it. */
     boolean isGivenUp(Peer peer) {
-        return peer.silentNanos >= (isInSync(peer) ? 2 * patienceNanos : patienceNanos);
+        return peer.silentNanos >= (isInSync(peer) ? 2 * maxSilenceNanos : maxSilenceNanos);
     }
 
     private boolean leads(Peer peer) {

@@ -84,11 +84,11 @@ public final class ReplicaShutdown {
      *
      * @param done completes when the leadership was transferred, no other node can take it, or the time is over
      */
-    public void prepareStop(CompletableFuture<Void> done, long patienceNanos) {
+    public void prepareStop(CompletableFuture<Void> done, long drainNanos) {
         if (ended) {
             done.complete(null);
         } else {
-            stopping.prepare(done, patienceNanos);
+            stopping.prepare(done, drainNanos);
             replica.touch();
         }
     }

@@ -45,7 +45,7 @@ public final class StopSequence {
     /** Counts the callers that wait for an answer on this node. */
     private final Admission admission;
 
-    private final long patienceNanos;
+    private final long drainNanos;
     private final List<Waiter> waiters = new ArrayList<>();
     private boolean prepared;
     private Part part = Part.NOT_BEGUN;
@@ -55,7 +55,7 @@ public final class StopSequence {
         this.replica = replica;
         this.core = core;
         this.admission = admission;
-        patienceNanos = replica.node().options().timeouts().drain().toNanos();
+        drainNanos = replica.node().options().timeouts().drain().toNanos();
     }
 
     /** Transfers the leadership from now on, even if this replica gets it again. Everything else continues. */
@@ -88,7 +88,7 @@ public final class StopSequence {
 
     private void enter(Part next) {
         part = next;
-        deadlineNanos = replica.environment().nanoTime() + patienceNanos;
+        deadlineNanos = replica.environment().nanoTime() + drainNanos;
     }
 
     /** Returns whether a stop is in progress, so that the replica needs ticks. */

@@ -30,7 +30,7 @@ final class LeaderAbsence {
 
     private final ReplicaContext replica;
     private final Departures departures;
-    private final long patienceNanos;
+    private final long reportAfterNanos;
     private boolean absent;
     private long sinceNanos;
     private long explainedNanos;
@@ -39,7 +39,7 @@ final class LeaderAbsence {
     LeaderAbsence(ReplicaContext replica, Departures departures) {
         this.replica = replica;
         this.departures = departures;
-        patienceNanos = STORE_NANOS
+        reportAfterNanos = STORE_NANOS
                 + FAILURE_TIMEOUTS
                         * replica.node().options().timeouts().failure().toNanos();
     }
@@ -87,7 +87,7 @@ final class LeaderAbsence {
         long lacked = nowNanos - sinceNanos;
         boolean restarts =
                 lacked >= RESTART_NANOS && !replica.extensions().awaited().isEmpty();
-        if (lacked < patienceNanos + waitForFormerLeaderNanos(now) && !restarts && !reported) {
+        if (lacked < reportAfterNanos + waitForFormerLeaderNanos(now) && !restarts && !reported) {
             return false;
         }
         if (reported && nowNanos - explainedNanos < EXPLANATION_NANOS) {

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
  * lack is usually temporary, because connections come and go, but a log that fails is out of service until the process
  * is restarted.
  */
-final class PatientOpening {
-    private static final Logger LOG = Loggers.of(PatientOpening.class);
+final class RetriedOpening {
+    private static final Logger LOG = Loggers.of(RetriedOpening.class);
     private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long SAY_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -30,7 +30,7 @@ final class PatientOpening {
         T open() throws IOException;
     }
 
-    private PatientOpening(Environment environment) {
+    private RetriedOpening(Environment environment) {
         this.environment = environment;
         sayFromNanos = new AtomicLong(environment.nanoTime());
         OpenFiles.prepare();
@@ -46,7 +46,7 @@ final class PatientOpening {
             return opening.open(); // it needs no descriptor
         }
         return Environment.of(path)
-                .shared(PatientOpening.class, PatientOpening::new)
+                .shared(RetriedOpening.class, RetriedOpening::new)
                 .retry(path, opening, longestNanos);
     }
 
