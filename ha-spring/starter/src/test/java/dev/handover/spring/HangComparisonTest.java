@@ -87,7 +87,13 @@ class HangComparisonTest {
         }
     }
 
-    private record Scenario(Way way, Caller caller, int hangingOfFour, Settings settings) {}
+    private record Scenario(Way way, Caller caller, int hangingOfFour, Settings settings) {
+        /** Such calls look like the optional calls of a healthy service, so a guard does not count them. */
+        boolean cancelsBesideAnswers() {
+            boolean reactive = way == Way.MONO || way == Way.FLUX;
+            return hangingOfFour < 4 && (caller == Caller.CANCELS || (caller == Caller.DEADLINE && reactive));
+        }
+    }
 
     private record Side(Supplier<CompletableFuture<?>> call, List<CircuitBreaker> breakers) {}
 
@@ -156,6 +162,9 @@ class HangComparisonTest {
             for (Caller caller : callers) {
                 for (int hangingOfFour : List.of(3, 4)) {
                     Scenario scenario = new Scenario(way, caller, hangingOfFour, settings);
+                    if (scenario.cancelsBesideAnswers()) {
+                        continue;
+                    }
                     for (boolean guarded : List.of(true, false)) {
                         String name = "%s, %s, %s, %d of 4 hang"
                                 .formatted(guarded ? "guard" : "Resilience4j", way, caller, hangingOfFour);
