@@ -51,7 +51,7 @@ final class ConfigurationChanges {
         if (agent.proposal() != null || !state.epochIsDurable()) { // R6: one change at a time
             return;
         }
-        List<ReplicaId> remaining = new ArrayList<>();
+        List<ReplicaId> remaining = new ArrayList<>(group.configuration.inSync().size());
         List<FollowerProgress> gone = new ArrayList<>();
         List<String> why = new ArrayList<>();
         for (ReplicaId member : group.configuration.inSync()) {

@@ -79,7 +79,7 @@ public final class ReplicaProtocol {
 
     /**
      * Processes one event, and returns the effects that must be executed, in order. The core does not use the list
-     * afterwards.
+     * afterwards. Unless it is empty, the caller may modify it.
      */
     public List<Effect> step(Event event) {
         if (event instanceof Event.Hint hint) {
@@ -441,16 +441,15 @@ public final class ReplicaProtocol {
     // ---- status
 
     private void emitStatusIfChanged() {
-        Effect.StatusChanged next = new Effect.StatusChanged(
-                state.role, state.highestEpoch, roles.knownLeader(), agent.configuration(), state.reason);
         Effect.StatusChanged before = lastStatus;
         if (before == null
-                || before.role() != next.role()
-                || before.epoch() != next.epoch()
-                || before.configuration() != next.configuration()
-                || !Objects.equals(before.leader(), next.leader())) {
-            lastStatus = next;
-            state.effects.add(next);
+                || before.role() != state.role
+                || before.epoch() != state.highestEpoch
+                || before.configuration() != agent.configuration()
+                || !Objects.equals(before.leader(), roles.knownLeader())) {
+            lastStatus = new Effect.StatusChanged(
+                    state.role, state.highestEpoch, roles.knownLeader(), agent.configuration(), state.reason);
+            state.effects.add(lastStatus);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.handover.replication.internal.comparison;
 
 import dev.handover.event.HaEvent.Difference;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -40,7 +41,7 @@ final class Checkpoints {
 
     @Nullable
     Mismatch firstMismatch(Checkpoints other) {
-        return firstMismatch(other, other);
+        return other == this ? null : firstMismatch(other, other);
     }
 
     /** Compares only at the indexes that the witness has, too. */
@@ -48,9 +49,10 @@ final class Checkpoints {
     Mismatch firstMismatch(Checkpoints other, Checkpoints witness) {
         long previous = -1;
         long offset = 0;
-        for (Checkpoint ours : byIndex.values()) {
-            Checkpoint theirs = other.byIndex.get(ours.index);
-            if (theirs == null || !witness.has(ours.index)) {
+        for (Map.Entry<Long, Checkpoint> entry : byIndex.entrySet()) {
+            Checkpoint ours = entry.getValue();
+            Checkpoint theirs = other.byIndex.get(entry.getKey());
+            if (theirs == null || witness != other && !witness.has(ours.index)) {
                 continue;
             } else if (previous >= 0 && ours.answers - theirs.answers != offset) {
                 return new Mismatch(previous + 1, ours.index, Difference.ANSWERS);

@@ -9,7 +9,6 @@ import dev.handover.replication.internal.threads.ProgressCounter;
 import dev.handover.replication.protocol.Effect;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.ReplicaProtocol;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +23,7 @@ public final class CoreSteps {
     private final NodeContext node;
     private final Environment environment;
     private final @Nullable HostedStateMachine hosted;
-    private List<Effect> effects = new ArrayList<>();
+    private List<Effect> effects = List.of();
     private long tickedNanos;
     /** Time that was last passed to the core. */
     private long toldNanos;
@@ -61,7 +60,9 @@ public final class CoreSteps {
 
     public void step(Event event) {
         List<Effect> requested = core.step(event);
-        if (!requested.isEmpty()) {
+        if (effects.isEmpty()) {
+            effects = requested;
+        } else if (!requested.isEmpty()) {
             effects.addAll(requested);
         }
     }
@@ -192,7 +193,7 @@ public final class CoreSteps {
     /** Returns the effects that the core has requested since the last call. */
     public List<Effect> takeEffects() {
         List<Effect> now = effects;
-        effects = new ArrayList<>();
+        effects = List.of();
         return now;
     }
 
