@@ -96,7 +96,7 @@ public final class EndpointGroup<T> implements AutoCloseable {
             List<Endpoint<T>> order = new ArrayList<>(open.size());
             order.addAll(open.subList(first, open.size()));
             order.addAll(open.subList(0, first));
-            if (selection == Selection.MIN_LOADED) {
+            if (selection == Selection.LEAST_LOADED) {
                 order.sort(Comparator.comparingInt(endpoint -> endpoint.underWay.get()));
             } else if (selection == Selection.LEADER_FIRST) {
                 String leading = leader.get();

@@ -7,7 +7,7 @@ public enum Selection {
     /** In turn. */
     ROUND_ROBIN,
     /** Those with the fewest calls of this group in progress first; in turn if they have equally many. */
-    MIN_LOADED,
+    LEAST_LOADED,
     /** The leader first, as far as it is known, then the others in turn. */
     LEADER_FIRST
 }

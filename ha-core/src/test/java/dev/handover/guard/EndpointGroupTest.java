@@ -107,7 +107,7 @@ class EndpointGroupTest {
 
     @Test
     void shouldAskTheOneWithTheFewestCallsUnderWay() throws Exception {
-        EndpointGroup<Fake> group = group(g -> g.selection(Selection.MIN_LOADED));
+        EndpointGroup<Fake> group = group(g -> g.selection(Selection.LEAST_LOADED));
         List<String> asked = new ArrayList<>();
         group.call(first ->
                 group.call(second -> group.call(third -> asked.addAll(List.of(first.name, second.name, third.name)))));

@@ -60,7 +60,7 @@ public record GuardProperties(
     enum Order {
         ROUND_ROBIN,
         FAIL_OVER,
-        MIN_LOADED
+        LEAST_LOADED
     }
 
     /**
