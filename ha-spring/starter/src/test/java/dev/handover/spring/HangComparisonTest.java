@@ -90,8 +90,8 @@ class HangComparisonTest {
     private record Scenario(Way way, Caller caller, int hangingOfFour, Settings settings) {
         /** Such calls look like the optional calls of a healthy service, so a guard does not count them. */
         boolean cancelsBesideAnswers() {
-            boolean reactive = way == Way.MONO || way == Way.FLUX;
-            return hangingOfFour < 4 && (caller == Caller.CANCELS || (caller == Caller.DEADLINE && reactive));
+            List<Way> withoutThread = List.of(Way.STAGE, Way.GUARDED_FUTURE, Way.MONO, Way.FLUX, Way.GROUP_STAGE);
+            return hangingOfFour < 4 && caller != Caller.PATIENT && withoutThread.contains(way);
         }
     }
 
