@@ -7,7 +7,7 @@ final class ComparisonMutations {
     private static final String JUDGE = "comparison/Judge";
 
     static final List<NodeMutation> ALL = List.of(
-            of("rejections-are-ignored", JUDGE, "if (at >= 0)", "if (false)"),
+            of("rejections-are-ignored", JUDGE, "disputed.nextSetBit(0)", "-1"),
             of("ready-before-the-check", "AnswerComparison", "hasPassed = !ofApplication", "hasPassed = true"),
             of("snapshot-before-the-check", "AnswerComparison", "|| !isOnTrial() ||", "|| true ||"),
             of("wanted-version-is-ignored", JUDGE, "if (haveColours &&", "if (false &&"),

@@ -77,11 +77,15 @@ enum ReleaseStory {
             Pod faulty = bank.start("a", "2", LIMIT).ready();
             faulty.book(LARGE);
             Pod corrected = bank.start("b", "3").neverReady("accept-difference-from=" + BuildIdentity.current());
+            corrected.stopsItself("acknowledged commands that this replica rejects are lost");
             corrected = corrected.restart("3", ACCEPTS).ready();
             corrected.takeOverFrom(faulty);
             corrected.trickle(2);
             faulty.hasEverything();
             assertThat(corrected.total()).isEqualTo(bank.acknowledged + LARGE);
+            assertThat(bank.transcript.lines())
+                    .filteredOn(line -> line.contains("Both serve their own states"))
+                    .hasSizeBetween(1, 2);
         }
     },
     ROLLING_RELEASES_BY_THE_GUIDE {

@@ -163,7 +163,11 @@ public final class StateMachineCheck<M extends StateMachine> {
             MachineCopy.awaitNextMillisecond();
             Outcome second = two.apply(command);
             outcomes.add(first);
-            if (!first.equals(second)) {
+            if (!first.equals(second) && nextRelease != null) {
+                throw new AssertionError("The new release answers " + command.in(log) + " differently\n  old, "
+                        + one.name() + ": " + one.describe(first) + "\n  new, " + two.name() + ": "
+                        + two.describe(second) + "\n" + causes());
+            } else if (!first.equals(second)) {
                 throw new AssertionError(one.name() + " is not deterministic: two copies that had applied the same"
                         + " commands answered " + command.in(log) + " differently\n  one:   " + one.describe(first)
                         + "\n  other: " + two.describe(second) + "\n" + causes());

@@ -329,7 +329,7 @@ class StateMachineCheckTest {
         assertThatThrownBy(() -> StateMachineCheck.ofUpgrade(Counts::new, DefaultLocale::new)
                         .run(COMMANDS))
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContainingAll("command 1 of 8", "rolling upgrade");
+                .hasMessageContainingAll("The new release answers command 1 of 8", "DefaultLocale", "rolling upgrade");
     }
 
     @Test

@@ -4,6 +4,7 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.Difference;
+import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.comparison.Checkpoints.Mismatch;
 import dev.handover.replication.internal.comparison.ComparisonMessage.Report;
 import dev.handover.replication.internal.comparison.ComparisonMessage.Ruling;
@@ -19,9 +20,12 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** Compares the replicas during one term of this leader, and decides which of them must stop. On the applier thread. */
 final class Judge {
+    private static final Logger LOG = Loggers.of(Judge.class);
+
     /** How long a replica waits for the reports that could show it to be wrong. */
     private static final long REPORTS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -54,6 +58,7 @@ final class Judge {
 
         long checkedIndex;
         boolean hasPassed;
+        boolean isWarnedOf;
         String dismissal = "";
         String difference = "";
 
@@ -138,7 +143,8 @@ final class Judge {
     private boolean compareRejections(Party party) {
         Report report = party.report;
         boolean compares = !report.release().isSameAs(self.report.release())
-                && report.release().mustAgreeWith(self.report.release());
+                && report.release().isOfApplication()
+                && self.report.release().isOfApplication();
         long first = Math.max(report.first(), results.firstRemembered());
         long last = Math.min(compares ? report.last() : report.appliedIndex(), results.index());
         if (compares && first <= last) {
@@ -147,13 +153,25 @@ final class Judge {
                     report.rejections().get((int) (first - report.first()), (int) (last + 1 - report.first()));
             disputed.xor(ours);
             int at = disputed.nextSetBit(0);
-            if (at >= 0) {
+            if (at >= 0 && report.release().mustAgreeWith(self.report.release())) {
                 settle(party, first + at, !ours.get(at));
                 return false;
+            } else if (at >= 0 && !party.isWarnedOf) {
+                party.isWarnedOf = true;
+                LOG.warn(
+                        "{} {}. Both serve their own states, because handover.accept-difference-from is set. Finish"
+                                + " the roll-out, and then remove that setting",
+                        replica.label(),
+                        dispute(party, first + at, !ours.get(at)));
             }
         }
         party.checkedIndex = last;
         return last >= party.targetIndex;
+    }
+
+    private String dispute(Party follower, long index, boolean leaderAccepts) {
+        return (leaderAccepts ? follower : self) + " rejects the command at index " + index + ", which "
+                + (leaderAccepts ? self : follower) + " accepts";
     }
 
     private void settle(Party follower, long index, boolean leaderAccepts) {
@@ -163,12 +181,11 @@ final class Judge {
         }
         boolean leaderStays = outranks(follower, leaderAccepts && index > barrierIndex);
         Party stays = leaderStays ? self : follower;
-        String reason = (leaderAccepts ? follower : self) + " rejects the command at index " + index + ", which "
-                + (leaderAccepts ? self : follower)
-                + " accepts. A release must apply old commands as before, and switch"
-                + " new rules on by a command. Run release "
-                + stays.report.release().name() + " here, or a corrected one"
-                + acceptance(stays);
+        String reason =
+                dispute(follower, index, leaderAccepts) + ". A release must apply old commands as before, and switch"
+                        + " new rules on by a command. Run release "
+                        + stays.report.release().name() + " here, or a corrected one"
+                        + acceptance(stays);
         if (leaderStays) {
             follower.dismissal = reason;
             return;
@@ -308,8 +325,10 @@ final class Judge {
     }
 
     private static String acceptance(Party other) {
-        return ". If the difference is intended, start this instance with handover.accept-difference-from="
-                + other.report.release().build() + " (HaNode.Builder.acceptDifferenceFrom)";
+        return ". Only if the other state is the wrong one, start this instance with handover.accept-difference-from="
+                + other.report.release().build()
+                + " (HaNode.Builder.acceptDifferenceFrom). That also changes the past: acknowledged commands that this"
+                + " replica rejects are lost";
     }
 
     private void publish(Party party, Mismatch found) {
