@@ -129,6 +129,8 @@ final class DeployCommand {
             if (!StoredSwitch.read(connection.store(), service).live().equals(colour)) {
                 output.say("warning: " + colour + " is no longer live, so do not stop " + before.live());
                 return ExitCode.PROBLEMS;
+            } else if (!waits) {
+                output.say(before.live() + " has no running job, so you may stop it");
             }
         }
         return ExitCode.DONE;

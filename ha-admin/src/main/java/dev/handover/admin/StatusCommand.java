@@ -15,6 +15,7 @@ import dev.handover.coordination.VoterStatus;
 import dev.handover.internal.Environment;
 import dev.handover.ops.OpsVerdict;
 import dev.handover.replication.internal.settings.ReplicaLimits;
+import dev.handover.replication.protocol.internal.state.ElectionIds;
 import dev.handover.replication.recovery.MovedGroup;
 import dev.handover.replication.recovery.SkippedEntries;
 import dev.handover.replication.register.internal.GroupKind;
@@ -282,6 +283,7 @@ final class StatusCommand {
                     store);
         }
         Map<GroupId, Configuration> stored = Store.configurations(store, groups);
+        boolean needsNoDisk = stored.values().stream().allMatch(ElectionIds::isLeased);
         List<Seen> seen = new ArrayList<>();
         for (GroupId group : groups) {
             Configuration configuration = stored.get(group);
@@ -290,10 +292,10 @@ final class StatusCommand {
                     .toList();
             boolean awaitsInstance = configuration != null
                     && replicas.isEmpty()
-                    && Store.answer(GroupKind.isDisposable(store, group), store);
+                    && (needsNoDisk || Store.answer(GroupKind.isDisposable(store, group), store));
             List<String> problems = awaitsInstance
                     ? new ArrayList<>(
-                            List.of("no instance runs with this group. Start one: it continues from the database"))
+                            List.of("no instance runs with this group. Start one: it continues from the store"))
                     : problems(configuration, replicas, store.description());
             if (clocks.problem() != null && !replicas.isEmpty()) {
                 problems.add(clocks.problem());

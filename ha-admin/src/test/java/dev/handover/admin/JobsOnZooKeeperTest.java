@@ -58,6 +58,18 @@ class JobsOnZooKeeperTest extends JobsContract {
     }
 
     @Test
+    void shouldAdviseNoArchiveAndNoRecoveryForElections() {
+        HaNode node = leading();
+        assertThat(Await.value(
+                        "the risks",
+                        () -> admin("risks").out(),
+                        text -> text.contains(node.id().value())))
+                .doesNotContain("nothing is archived");
+        node.close();
+        assertThat(admin("status").out()).contains("no instance runs").doesNotContain("DATA_DIRECTORY");
+    }
+
+    @Test
     void shouldNameTheClustersIfThereAreSeveral() {
         leading();
         path = store -> store.cluster("team/orders");

@@ -300,6 +300,7 @@ class SwitchCommandTest {
                         () -> !String.valueOf(green.snapshot().verdict()).contains(problem));
             }
             assertThat(release.get().err()).contains("waiting: blue still finishes a run of billing on a");
+            assertThat(release.get().err()).contains(goesBack ? "do not stop blue" : "you may stop it");
             assertThat(release.get().code()).isEqualTo(goesBack ? 4 : 0);
         }
     }

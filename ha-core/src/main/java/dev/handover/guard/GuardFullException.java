@@ -21,7 +21,8 @@ public final class GuardFullException extends GuardRefusedException {
                                 ? hanging + " calls still run after their time limit; check the called service, and"
                                         + " give its client a time-out"
                                 : limit + " calls are in progress; try again in " + retryAfter.toMillis()
-                                        + " ms, or send less"));
+                                        + " ms, send less, or set handover.guards." + guard
+                                        + ".bulkhead.max-concurrent-calls"));
     }
 
     /** The rate limit has refused the call. */

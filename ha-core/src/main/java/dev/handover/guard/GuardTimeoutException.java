@@ -25,7 +25,8 @@ public final class GuardTimeoutException extends HandoverException {
     /** Returns the exception for a stream that has exceeded the default time limit. */
     static GuardTimeoutException silentStream(String guard, Duration limit) {
         String message = "a stream through guard '" + guard + "' was given up after " + limit.toMillis()
-                + " ms without an element; if such pauses are normal, set handover.guards." + guard
+                + " ms without an element; check the called service. If such pauses are normal, set handover.guards."
+                + guard
                 + ".time-limit=0, and use timeout(...) inside the method";
         return new GuardTimeoutException(guard, limit, Retry.MAY_APPLY_TWICE, message);
     }

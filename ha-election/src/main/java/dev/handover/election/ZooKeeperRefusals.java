@@ -31,7 +31,7 @@ final class ZooKeeperRefusals {
                                 ? "the chroot at the end of the client's connect string does not exist, and neither does what is above it; create it with zkCli.sh, or correct the connect string"
                                 : "a znode above it does not exist";
                     case NOAUTH, AUTHFAILED ->
-                        "check this process's credentials (ZooKeeperAccess), and the ACL with getAcl in zkCli.sh; or let an administrator create it";
+                        "check this process's credentials (handover.zookeeper.password, ZooKeeperAccess), and the ACL with getAcl in zkCli.sh; or let an administrator create it";
                     case INVALIDACL -> "ZooKeeper does not understand the ACL that the election was given";
                     case NOCHILDRENFOREPHEMERALS -> "the znode above it belongs to a session; use another path";
                     default -> "it is tried again";

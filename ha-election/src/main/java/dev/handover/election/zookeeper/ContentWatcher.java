@@ -189,7 +189,7 @@ final class ContentWatcher<T> implements Watcher, Registration {
         private void trouble(Code code) {
             if (retryOrFail(session, code, path)) {
                 LOG.warn(
-                        "Cannot watch {}: ZooKeeper refuses with {}; check this process's credentials (ZooKeeperAccess) and the ACL of this path",
+                        "Cannot watch {}: ZooKeeper refuses with {}; check this process's credentials (handover.zookeeper.password, ZooKeeperAccess) and the ACL of this path",
                         path,
                         code);
             }

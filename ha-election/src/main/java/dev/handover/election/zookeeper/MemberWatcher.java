@@ -169,7 +169,7 @@ final class MemberWatcher implements Watcher, Registration {
             if (retryOrFail(session, code, where) && !refusalToldOf) {
                 refusalToldOf = true;
                 LOG.warn(
-                        "Cannot watch {}: ZooKeeper refuses with {} at {}; check this process's credentials (ZooKeeperAccess) and the ACL of this path",
+                        "Cannot watch {}: ZooKeeper refuses with {} at {}; check this process's credentials (handover.zookeeper.password, ZooKeeperAccess) and the ACL of this path",
                         paths.nodes(),
                         code,
                         where);

@@ -482,7 +482,7 @@ final class SelfAnnouncement implements Watcher {
             if (retryOrFail(session, code, where) && !refusalToldOf) {
                 refusalToldOf = true;
                 LOG.warn(
-                        "Cannot announce this node at {}: ZooKeeper refuses with {}; check this process's credentials (ZooKeeperAccess) and the ACL of this path",
+                        "Cannot announce this node at {}: ZooKeeper refuses with {}; check this process's credentials (handover.zookeeper.password, ZooKeeperAccess) and the ACL of this path",
                         where,
                         code);
             }

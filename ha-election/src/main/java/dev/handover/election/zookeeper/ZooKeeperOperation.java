@@ -76,7 +76,7 @@ abstract class ZooKeeperOperation<T> {
     final void refused(Code code, String path) {
         fail(new StoreRefusedException(what + " was refused by ZooKeeper with " + code + " at " + path
                 + (code == Code.NOAUTH
-                        ? "; check this process's credentials (ZooKeeperAccess), and the ACL of this path and of the one above it with getAcl in zkCli.sh; or let an administrator create it"
+                        ? "; check this process's credentials (handover.zookeeper.password, ZooKeeperAccess), and the ACL of this path and of the one above it with getAcl in zkCli.sh; or let an administrator create it"
                         : "")));
     }
 

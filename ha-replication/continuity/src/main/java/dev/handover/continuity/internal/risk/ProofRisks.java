@@ -32,7 +32,13 @@ public final class ProofRisks {
                 .toList();
         Optional<Profile> archiving =
                 nodes.stream().filter(profile -> !profile.archive().isEmpty()).findFirst();
-        noArchive(nodes, archiving).ifPresent(risks::add);
+        // Disposable nodes either archive in their database, or have only elections.
+        noArchive(
+                        nodes.stream()
+                                .filter(node -> !facts.isDisposable(node.node()))
+                                .toList(),
+                        archiving)
+                .ifPresent(risks::add);
         Optional<Map.Entry<GroupId, Configuration>> largest = facts.configurations().entrySet().stream()
                 .max(Comparator.comparingInt(
                         group -> facts.copies(group.getValue()).size()));

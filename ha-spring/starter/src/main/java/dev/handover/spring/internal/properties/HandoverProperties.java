@@ -734,8 +734,8 @@ public record HandoverProperties(
      *     handover.voters; all interfaces with the database; 127.0.0.1 if all voters are on this host or ZooKeeper is
      *     embedded.
      * @param port Port on which this node listens; 0 selects a free one. Required if no default applies. Default: this
-     *     node's port in handover.voters; otherwise a free one with the database, if all voters are on this host, or if
-     *     ZooKeeper is embedded.
+     *     node's port in handover.voters; otherwise a free one for disposable instances, with the database, if all
+     *     voters are on this host, or if ZooKeeper is embedded.
      * @param advertisedHost Address that the other nodes dial. Set it behind address translation, or when this node
      *     listens on all interfaces. Default: where this node listens, or with the database the address of this host.
      * @param advertisedPort Port that the other nodes dial. Needs handover.transport.advertised-host. Default: the port
