@@ -68,7 +68,7 @@ class ManualFragmentsTest {
             new Reader("SharedPageTest", "guides/spring.md", "interface Mailer"),
             new Reader("StartPageIT", "guides/spring.md", "@SpringBootTest"),
             new Reader("TicketsPageIT", "guides/state-machines.md", ""),
-            new Reader("SessionsPageTest", "guides/sessions-and-caches.md", "import "),
+            new Reader("SessionsPageIT", "guides/sessions-and-caches.md", "import "),
             new Reader("StateMachinesPageTest", "rules/state-machines.md", "import "),
             new Reader("ArchivePageTest", "rules/archive.md", "import "),
             new Reader("ArchivePageTest", "operations/archive.md", "import "),

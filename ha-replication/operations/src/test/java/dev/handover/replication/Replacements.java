@@ -34,7 +34,7 @@ final class Replacements {
             Map.entry("Epochs.starts", 1000),
             Map.entry("ReplicaLog.tail", 1000),
             Map.entry("LogEntry.head", 1000),
-            Map.entry("AnswerComparison.windows", 128),
+            Map.entry("Checkpoints.byIndex", 128),
             Map.entry("WindowedMinimum.floors", 200));
 
     /** Each replacement adds about four objects to the archive, which merges them when there are many. */

@@ -49,9 +49,15 @@ class ManyKeysIT {
         nodes.close();
     }
 
+    /** The serial collector may leave dead objects in place, except in each fourth full collection. */
     private static long heap() {
-        System.gc();
-        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+        long used = Long.MAX_VALUE;
+        for (int i = 0; i < 4; i++) {
+            System.gc();
+            long now = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+            used = Math.min(used, now);
+        }
+        return used;
     }
 
     /** Returns the processor time of one call in nanoseconds. */

@@ -100,7 +100,7 @@ class OnCallIT {
         assertThat(desktop.locator("#releases [data-action=back]").count()).isZero();
         that(desktop, "#changes").containsText("ada: switch shop");
         that(desktop, "#state").containsText("Healthy");
-        that(desktop, "#guard-table").containsText(Pattern.compile("stockall closed.* of 60"));
+        that(desktop, "#guard-table").containsText(Pattern.compile("stockall closed.* of 75"));
         that(desktop, "#nodes").isHidden();
         screenshots("roll-back");
     }

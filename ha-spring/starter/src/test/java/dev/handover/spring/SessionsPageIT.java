@@ -11,9 +11,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The controller of docs/guides/sessions-and-caches.md, in two processes. */
 @Timeout(300)
-@Tag(Tier.SYSTEM)
 @Tag(Tier.EXTENDED)
-class SessionsPageTest {
+class SessionsPageIT {
     private static final String PAGE = "guides/sessions-and-caches.md";
 
     @Test
