@@ -58,8 +58,19 @@ final class DisposableMutations {
                     "LossBound",
                     "dueIndex == 0 || restorableTo() >= dueIndex",
                     "true"),
-            NodeMutation.of("d6-newcomer-gains-time", StuckArchive.class, "LossBound", "dueIndex = lastIndex;", "")
+            NodeMutation.of(
+                            "d6-newcomer-gains-time",
+                            StuckArchive.class,
+                            "LossBound",
+                            "dueIndex = replica.driver().commitIndex();",
+                            "")
                     .and("LossBound", "dueIndex = entries.get(0).index() - 1;", ""),
+            NodeMutation.of(
+                    "d6-new-standby-gains-time",
+                    StuckArchive.class,
+                    "LossBound",
+                    "replica.news().reportedRole()",
+                    "replica.standing().role()"),
             NodeMutation.of(
                     "d6-leader-stays",
                     StuckArchive.class,

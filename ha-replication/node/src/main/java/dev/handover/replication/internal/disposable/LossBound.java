@@ -88,11 +88,10 @@ final class LossBound {
             dueIndex = entries.get(0).index() - 1;
         }
         lastIndex = entries.get(entries.size() - 1).index();
-        Role role = replica.standing().role();
-        if (role == Role.LEARNER) { // and so is that of entries with which a replica catches up
-            dueIndex = lastIndex;
+        if (replica.news().reportedRole() == Role.LEARNER) { // and so is that of entries with which it catches up
+            dueIndex = replica.driver().commitIndex();
         }
-        if (!role.leads()) {
+        if (!replica.standing().role().leads()) {
             intake = Intake.OPEN;
         }
         Slice last = slices.peekLast();

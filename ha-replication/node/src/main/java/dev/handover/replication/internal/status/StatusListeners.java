@@ -64,6 +64,11 @@ public final class StatusListeners {
         }
     }
 
+    /** Returns the role before the effects that are being executed, whereas the board may already show the next. */
+    public Role reportedRole() {
+        return told.role();
+    }
+
     private Standing standing(Effect.StatusChanged changed) {
         return told.next(changed.role(), changed.epoch(), changed.leader(), changed.configuration());
     }
