@@ -261,9 +261,12 @@ enum ReleaseStory {
         @Override
         void play(Bank bank) {
             Pod old = bank.start("a", "1").ready();
-            old.book(LARGE);
-            bank.start("blue", "2", LIMIT).neverReady("rejects the command at index");
-            old.hasEverything();
+            Pod blue = bank.start("blue", "2", LIMIT).ready();
+            old.trickle(3);
+            int rejectedByBlue = old.book(LARGE) ? 0 : LARGE;
+            blue.stopsItself("rejects the command at index");
+            blue.restart("2", LIMIT).neverReady("rejects the command at index");
+            assertThat(old.total()).isEqualTo(bank.acknowledged + rejectedByBlue);
         }
     };
 
