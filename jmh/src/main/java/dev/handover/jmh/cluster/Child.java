@@ -82,6 +82,7 @@ final class Child {
     }
 
     private static void run(Contender.Client client, Work work, int millis) throws InterruptedException {
+        client.findLeader();
         ClosedLoop loop = new ClosedLoop(client, work.window(), work.bytes(), work.reads());
         loop.start();
         loop.rampUp();

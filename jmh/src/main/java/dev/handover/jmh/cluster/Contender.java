@@ -77,6 +77,9 @@ interface Contender {
 
     /** A connection to a system, which can have several commands in flight. */
     interface Client extends AutoCloseable {
+        /** Called between slices. A former leader may forward commands, so that no answer shows the change. */
+        default void findLeader() {}
+
         /** Sets the listener for answers. To be called before the first command. */
         void listen(Replies replies);
 

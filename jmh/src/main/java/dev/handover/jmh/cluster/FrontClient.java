@@ -64,6 +64,11 @@ final class FrontClient implements Contender.Client {
     }
 
     @Override
+    public void findLeader() {
+        loop.execute(this::onLeaderLost);
+    }
+
+    @Override
     public void submit(int slot, byte[] payload) {
         send(new Waiting(slot, payload));
     }
