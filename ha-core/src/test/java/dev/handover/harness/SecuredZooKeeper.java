@@ -7,10 +7,17 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** A ZooKeeper process with the certificates, TLS and SASL account of the manual. It must be on the class path. */
 public final class SecuredZooKeeper implements AutoCloseable {
     public static final String PAGE = "operations/zookeeper.md";
+
+    /**
+     * The first TLS connection of a JVM computes for almost a second, within a default time-out of 5 s. Load tests of
+     * other modules can leave it less than that. A higher priority needs root, as other system tests do.
+     */
+    private static final List<String> HIGHER_PRIORITY = List.of("nice", "-n", "-5");
 
     private final Path directory;
     private final int port = FreePort.next();
@@ -39,9 +46,10 @@ public final class SecuredZooKeeper implements AutoCloseable {
         return page.substring(page.indexOf(begin)).split("[`\n]", 2)[0];
     }
 
-    /** Gives a program the files and passwords. Each password is the name of its placeholder. */
+    /** Gives a program the files, passwords and priority. Each password is the name of its placeholder. */
     public Program inside(Program program) {
-        return program.in(directory)
+        return program.under(HIGHER_PRIORITY)
+                .in(directory)
                 .env("STORE_PASSWORD", "STORE_PASSWORD")
                 .env("ZOOKEEPER_PASSWORD", "ZOOKEEPER_PASSWORD");
     }
