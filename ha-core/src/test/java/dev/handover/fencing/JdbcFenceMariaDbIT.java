@@ -31,13 +31,16 @@ class JdbcFenceMariaDbIT extends JdbcFenceInnoDbContract {
         port = FreePort.next();
         Path users = Files.writeString(directory.resolve("users.sql"), USERS);
         String data = "--datadir=" + directory.resolve("data");
-        Program.of("/usr/bin/mariadb-install-db", "--no-defaults", data, "--skip-test-db", user())
+        // A starting server deletes all temporary tables in its tmpdir, also those of other servers.
+        String temporary = "--tmpdir=" + directory;
+        Program.of("/usr/bin/mariadb-install-db", "--no-defaults", data, temporary, "--skip-test-db", user())
                 .in(directory)
                 .succeed();
         server = Program.of(
                         "/usr/sbin/mariadbd",
                         "--no-defaults",
                         data,
+                        temporary,
                         user(),
                         "--port=" + port,
                         "--bind-address=127.0.0.1",

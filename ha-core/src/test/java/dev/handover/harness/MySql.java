@@ -26,8 +26,9 @@ public final class MySql {
     }
 
     private static Program program(Path directory) {
+        // A starting server deletes all temporary tables in its tmpdir, also those of other servers.
         return Program.of(HOME + "/bin/mysqld", "--no-defaults", "--datadir=" + directory.resolve("data"))
-                .with("--basedir=" + HOME, "--plugin-dir=" + HOME + "/lib/plugin")
+                .with("--basedir=" + HOME, "--plugin-dir=" + HOME + "/lib/plugin", "--tmpdir=" + directory)
                 .with("--user=" + System.getProperty("user.name"), "--performance-schema=OFF")
                 .with("--innodb-flush-log-at-trx-commit=2", "--sync-binlog=0", "--innodb-doublewrite=OFF")
                 .with("--innodb-redo-log-capacity=32M")

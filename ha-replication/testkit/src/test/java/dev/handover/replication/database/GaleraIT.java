@@ -50,7 +50,8 @@ class GaleraIT {
     }
 
     private Program program(String file) {
-        return Program.of(file, "--no-defaults", "--datadir=" + directory.resolve("data"))
+        // A starting server deletes all temporary tables in its tmpdir, also those of other servers.
+        return Program.of(file, "--no-defaults", "--datadir=" + directory.resolve("data"), "--tmpdir=" + directory)
                 .with("--user=" + System.getProperty("user.name"), "--skip-name-resolve", "--innodb-log-file-size=8M")
                 .in(directory);
     }

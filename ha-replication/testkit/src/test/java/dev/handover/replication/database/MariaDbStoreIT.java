@@ -53,7 +53,8 @@ class MariaDbStoreIT {
     }
 
     private static Program program(String file) {
-        return Program.of(file, "--no-defaults", "--datadir=" + directory.resolve("data"))
+        // A starting server deletes all temporary tables in its tmpdir, also those of other servers.
+        return Program.of(file, "--no-defaults", "--datadir=" + directory.resolve("data"), "--tmpdir=" + directory)
                 .with("--user=" + System.getProperty("user.name"), "--skip-name-resolve", "--innodb-log-file-size=8M")
                 .in(directory);
     }
