@@ -6,6 +6,7 @@ import dev.handover.NodeId;
 import dev.handover.Tier;
 import dev.handover.continuity.Risk;
 import dev.handover.harness.Child;
+import dev.handover.harness.FullCollection;
 import dev.handover.harness.Program;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;
@@ -75,7 +76,7 @@ class HeapRiskTest {
                 System.out.println("steady: " + day(watch, 0));
                 System.out.println("leaking: " + day(watch, 3 * 64 * Integer.parseInt(arguments[1])));
                 KEPT.clear();
-                System.gc();
+                FullCollection.run();
                 System.out.println("released: " + watch.risks("a", Risk.Kind.HEAP_GROWS));
             }
         }
@@ -85,7 +86,7 @@ class HeapRiskTest {
             for (int step = 0; step < 33 * 6; step++) {
                 if (step % 18 == 0) {
                     IntStream.range(0, piecesInThreeHours).forEach(i -> KEPT.add(new byte[16 << 10]));
-                    System.gc();
+                    FullCollection.run();
                 }
                 watch.nodes().pass(Duration.ofMinutes(10));
                 risks = watch.risks("a", Risk.Kind.HEAP_GROWS);

@@ -7,6 +7,7 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.Repetitions;
 import dev.handover.Tier;
+import dev.handover.harness.FullCollection;
 import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.VotingNodes;
@@ -53,7 +54,7 @@ class ManyKeysIT {
     private static long heap() {
         long used = Long.MAX_VALUE;
         for (int i = 0; i < 4; i++) {
-            System.gc();
+            FullCollection.run();
             long now = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
             used = Math.min(used, now);
         }
