@@ -5,6 +5,7 @@ import dev.handover.NodeId;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.jmh.copies.Copies;
+import dev.handover.jmh.process.LiveHeap;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.Command;
 import dev.handover.replication.HaNode;
@@ -198,8 +199,7 @@ public final class ManyGroups {
             long begin = System.nanoTime();
             TimeUnit.NANOSECONDS.sleep(duration.toNanos());
             double cores = (double) (cpuNanos() - cpu) / (System.nanoTime() - begin);
-            System.gc();
-            long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20;
+            long heap = LiveHeap.bytes() >> 20;
             System.out.printf(
                     Locale.ROOT,
                     "%d idle groups on %d nodes and %s in one process: %.3f cores, %d MiB of heap after a collection (%d per node), %d threads%n",
@@ -310,8 +310,7 @@ public final class ManyGroups {
         for (int g = 0; g < logs.size(); g++) {
             copies.get(g).check(atTheEnd.get(g), NODES);
         }
-        System.gc();
-        long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20;
+        long heap = LiveHeap.bytes() >> 20;
         int threads = ManagementFactory.getThreadMXBean().getThreadCount();
         TimeUnit.SECONDS.sleep(2); // until the groups are idle
         cpu = cpuNanos();

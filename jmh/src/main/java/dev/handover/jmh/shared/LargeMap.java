@@ -1,5 +1,6 @@
 package dev.handover.jmh.shared;
 
+import dev.handover.jmh.process.LiveHeap;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.StateSnapshot;
 import dev.handover.shared.SharedMap;
@@ -8,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.lang.management.ManagementFactory;
 import java.lang.ref.Reference;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -222,10 +222,10 @@ public final class LargeMap {
     private void measureMemory(Path snapshot) throws IOException {
         List<StateMachine> copies = new ArrayList<>();
         copies.add(restored(snapshot));
-        long with = usedHeap();
+        long with = LiveHeap.bytes();
         Reference.reachabilityFence(copies);
         copies.add(restored(snapshot)); // the first copy gave the closed nodes time to become garbage
-        double each = (double) (usedHeap() - with) / entries;
+        double each = (double) (LiveHeap.bytes() - with) / entries;
         Reference.reachabilityFence(copies);
         int payload = key(0).length() + VALUE.length();
         out.printf(
@@ -243,10 +243,5 @@ public final class LargeMap {
             machine.restore(in);
         }
         return machine;
-    }
-
-    private static long usedHeap() {
-        System.gc();
-        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 }

@@ -1,12 +1,11 @@
 package dev.handover.jmh.state;
 
+import dev.handover.jmh.process.LiveHeap;
 import dev.handover.jmh.process.ProcessStats;
 import dev.handover.jmh.process.Spawned;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryMXBean;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -76,7 +75,7 @@ final class Instance {
                 yield callers.run(work, Long.parseLong(words[3]), Integer.parseInt(words[4]))
                         .text();
             }
-            case "heap" -> Long.toString(liveHeapMiB());
+            case "heap" -> Long.toString(LiveHeap.bytes() >> 20);
             case "gap" -> Long.toString(Objects.requireNonNull(writer).end());
             default -> {
                 obey(words);
@@ -102,12 +101,6 @@ final class Instance {
                 && (long) ballast.size() * BALLAST_BYTES < runtime.maxMemory() / 4 * 3) {
             ballast.add(new byte[BALLAST_BYTES]);
         }
-    }
-
-    private static long liveHeapMiB() {
-        MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
-        memory.gc();
-        return memory.getHeapMemoryUsage().getUsed() >> 20;
     }
 
     private static void say(String line) {
