@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -25,19 +26,21 @@ final class CertificateMonitor implements AutoCloseable {
 
     private final String owner;
     private final Renewable tls;
-    private final ScheduledExecutorService thread;
+    private final ScheduledExecutorService executor;
     private final LogGate gate = new LogGate(WARN_AGAIN_NANOS);
     private @Nullable String lastFailure;
+    private volatile @Nullable Thread thread;
 
     CertificateMonitor(String owner, Renewable tls, Duration interval) {
         this.owner = owner;
         this.tls = tls;
-        thread = Executors.newSingleThreadScheduledExecutor(task -> {
+        executor = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread created = new Thread(task, owner + "-tls");
             created.setDaemon(true);
+            thread = created;
             return created;
         });
-        thread.scheduleWithFixedDelay(this::renewIfChanged, 0, interval.toNanos(), TimeUnit.NANOSECONDS);
+        executor.scheduleWithFixedDelay(this::renewIfChanged, 0, interval.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void renewIfChanged() {
@@ -72,9 +75,11 @@ final class CertificateMonitor implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        executor.shutdownNow();
+        Thread running = Objects.requireNonNull(thread);
         try {
-            if (!thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+            TimeUnit.SECONDS.timedJoin(running, CLOSE_SECONDS); // awaitTermination returns before the thread ends
+            if (running.isAlive()) {
                 LOG.warn("{}: the files of certificates are still being read", owner);
             }
         } catch (InterruptedException e) {

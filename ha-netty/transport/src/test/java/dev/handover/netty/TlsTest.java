@@ -381,6 +381,31 @@ class TlsTest {
         }
     }
 
+    /** An executor counts as terminated a moment before its thread ends, so one round would rarely notice. */
+    @Test
+    void shouldHaveEndedTheThreadOfTheMonitorWhenCloseReturns() throws Exception {
+        TlsOptions options = certificates.options("a");
+        for (int round = 0; round < 500; round++) {
+            CompletableFuture<Thread> checking = new CompletableFuture<>();
+            Renewable tls = new Renewable() {
+                @Override
+                public TlsOptions options() {
+                    checking.complete(Thread.currentThread());
+                    return options;
+                }
+
+                @Override
+                public void renew(TlsOptions renewed) {}
+            };
+            CertificateMonitor monitor = new CertificateMonitor("closed", tls, Duration.ofHours(1));
+            Thread thread = checking.get();
+
+            monitor.close();
+
+            assertThat(thread.isAlive()).as("alive in round %d", round).isFalse();
+        }
+    }
+
     private static void replace(Path file, Path by) throws IOException {
         Path next = file.resolveSibling(file.getFileName() + ".next");
         Files.copy(by, next, StandardCopyOption.REPLACE_EXISTING);
