@@ -96,7 +96,9 @@ final class LogCommands {
         while (next <= last) {
             for (LogEntry entry : log.entries(next, last, BATCH_BYTES)) {
                 next = entry.index() + 1;
-                Payload payload = arguments.has("--text") || !searched.isEmpty() ? new Payload(entry.payload()) : null;
+                Payload payload = arguments.has("--text") || !searched.isEmpty()
+                        ? new Payload(entry.isOutcomeRecord() ? new byte[0] : entry.payload())
+                        : null;
                 if (payload != null && !payload.contains(searched)) {
                     continue;
                 }
@@ -104,7 +106,7 @@ final class LogCommands {
                         .with("index", entry.index())
                         .with("epoch", entry.epoch())
                         .with("timestamp", entry.timestamp())
-                        .with("kind", entry.kind())
+                        .with("kind", entry.isOutcomeRecord() ? "OUTCOMES" : entry.kind())
                         .with("session", entry.sessionId())
                         .with("sequence", entry.sequence())
                         .with("bytes", entry.payload().length);

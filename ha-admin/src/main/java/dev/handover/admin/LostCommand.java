@@ -109,7 +109,7 @@ final class LostCommand {
 
     private void print(Path directory, LogEntry entry) {
         Payload payload = new Payload(entry.payload());
-        if (entry.kind() != LogEntry.Kind.COMMAND || payload.isUpkeep() || !payload.contains(searched)) {
+        if (!entry.isCommand() || payload.isUpkeep() || !payload.contains(searched)) {
             return;
         }
         Instant time = Instant.ofEpochMilli(entry.timestamp());

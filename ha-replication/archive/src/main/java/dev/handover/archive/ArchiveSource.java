@@ -56,6 +56,11 @@ public interface ArchiveSource {
         return true;
     }
 
+    /** Returns the snapshot without which the replica's build may not be able to start alone; 0 if there is none. */
+    default long startingSnapshot() {
+        return 0;
+    }
+
     /** Returns the nodes of the established release while several releases run; otherwise none. They upload first. */
     default List<NodeId> keepers() {
         return List.of();

@@ -174,7 +174,9 @@ class TransferOfLeadershipTest {
         List<Running> nodes = cluster.startInSync("a", "b");
         nodes.get(0).log().submit(bytes("x")).get(10, TimeUnit.SECONDS);
         Await.until(
-                "nothing is under way", () -> nodes.get(1).journal().commands.size() == 1);
+                "nothing is under way",
+                () -> cluster.logs.durable(GROUP, nodes.get(1).node().id()).stream()
+                        .anyMatch(LogEntry::isOutcomeRecord));
         NodeId a = nodes.get(0).node().id();
         Registration held = cluster.logs.holdForce(GROUP, nodes.get(1).node().id());
         CompletableFuture<TransferResult> transfer;

@@ -26,14 +26,18 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -43,13 +47,16 @@ import java.util.random.RandomGenerator;
 final class Bank implements AutoCloseable {
     static final GroupId GROUP = GroupId.of("bank");
     static final int SMALL = 5;
+    static final int MEDIUM = 50;
     static final int LARGE = 90;
     private static final String VOTERS = "w1=w1:7101,w2=w2:7101,w3=w3:7101";
 
     enum Trait {
         /** Rejects large amounts. */
         LIMIT,
-        /** Does so only after the amount 0 was booked, as the guide advises. */
+        /** Also rejects medium ones. */
+        LOW_LIMIT,
+        /** Rejects large amounts only after the amount 0 was booked, as the guide advises. */
         LIMIT_BY_COMMAND,
         NEW_ANSWER,
         DECLARED,
@@ -58,12 +65,20 @@ final class Bank implements AutoCloseable {
         /** Adds a fee to large amounts. */
         FEE,
         RANDOM,
+        /** Encodes equal answers in one of two ways, which each process chooses, as with {@code Set.of}. */
+        RANDOM_ORDER,
+        NO_DIGEST,
+        /** Has a snapshot that is much larger than its log. */
+        BULKY_STATE,
         ACCEPTS
     }
 
-    private final class Account implements StateMachine {
+    /** A command is an amount in one byte, which an id may follow. */
+    final class Account implements StateMachine {
         private final Set<Trait> traits;
-        private long total;
+        private final boolean order = random.nextBoolean();
+        long total;
+        BitSet booked = new BitSet();
         private boolean isLimited;
 
         Account(Set<Trait> traits) {
@@ -73,21 +88,28 @@ final class Bank implements AutoCloseable {
         @Override
         public byte[] apply(Command command) {
             int amount = command.payload()[0];
-            if (amount < 0 || amount == LARGE && (isLimited || traits.contains(Trait.LIMIT))) {
+            int limit = traits.contains(Trait.LOW_LIMIT)
+                    ? SMALL
+                    : isLimited || traits.contains(Trait.LIMIT) ? MEDIUM : LARGE;
+            if (amount < 0 || amount > limit) {
                 throw new CommandRejectedException("not " + amount);
+            } else if (command.payload().length > Integer.BYTES) {
+                booked.set(ByteBuffer.wrap(command.payload()).getInt(1));
             }
             isLimited |= amount == 0 && traits.contains(Trait.LIMIT_BY_COMMAND);
             total += amount + (amount == LARGE && traits.contains(Trait.FEE) ? 1 : 0);
             byte[] answer = new byte[traits.contains(Trait.NEW_ANSWER) ? 9 : 8];
             if (traits.contains(Trait.RANDOM)) {
                 random.nextBytes(answer);
+            } else if (traits.contains(Trait.RANDOM_ORDER)) {
+                answer[order ? 0 : 1] = 1;
             }
             return answer;
         }
 
         @Override
         public OptionalLong stateDigest() {
-            return OptionalLong.of(total);
+            return traits.contains(Trait.NO_DIGEST) ? OptionalLong.empty() : OptionalLong.of(total);
         }
 
         @Override
@@ -98,9 +120,16 @@ final class Bank implements AutoCloseable {
         @Override
         public StateSnapshot snapshot() {
             long copy = total;
+            byte[] ids = booked.toByteArray();
             return (StateSnapshot.Handle) out -> {
                 out.write(traits.contains(Trait.NEW_FORMAT) ? 2 : 1);
-                new DataOutputStream(out).writeLong(copy);
+                DataOutputStream data = new DataOutputStream(out);
+                data.writeLong(copy);
+                data.writeInt(ids.length);
+                data.write(ids);
+                byte[] rest = new byte[traits.contains(Trait.BULKY_STATE) ? 200_000 : 0];
+                new SplittableRandom(1).nextBytes(rest);
+                data.write(rest);
             };
         }
 
@@ -109,7 +138,10 @@ final class Bank implements AutoCloseable {
             if (in.read() == 2 && !traits.contains(Trait.NEW_FORMAT)) {
                 throw new IOException("unknown format");
             }
-            total = new DataInputStream(in).readLong() - (traits.contains(Trait.LOSSY_RESTORE) ? 1 : 0);
+            DataInputStream data = new DataInputStream(in);
+            total = data.readLong() - (traits.contains(Trait.LOSSY_RESTORE) ? 1 : 0);
+            booked = BitSet.valueOf(data.readNBytes(data.readInt()));
+            data.readAllBytes();
         }
     }
 
@@ -119,7 +151,7 @@ final class Bank implements AutoCloseable {
     private final RandomGenerator random;
     private final Store store;
     private final SimulatedDatabase database;
-    private final SimulatedNetwork network;
+    final SimulatedNetwork network;
     private final Map<String, SimulatedDisk> disks = new HashMap<>();
     long acknowledged;
 
@@ -152,7 +184,7 @@ final class Bank implements AutoCloseable {
     final class Pod {
         final String name;
         final SimulatedProcess process;
-        private final Account account;
+        final Account account;
         HaNode node;
         ReplicatedLog log;
         BlueGreen service;
@@ -173,7 +205,7 @@ final class Bank implements AutoCloseable {
             node = builder.start();
             node.events().subscribe(events::add);
             log = node.join(GROUP, account);
-            CompletableFuture<?> inSync = log.awaitInSync(Duration.ofMinutes(2));
+            CompletableFuture<?> inSync = log.awaitInSync(Duration.ofMinutes(20));
             if (name.matches("(blue|green)\\d*")) {
                 process.park(Duration.ofSeconds(3).toNanos()); // the colour is known only after the replay
                 service = BlueGreen.builder(node, "bank")
@@ -184,6 +216,10 @@ final class Bank implements AutoCloseable {
                         .start();
             }
             readiness = inSync;
+        }
+
+        boolean isReady() {
+            return readiness != null && readiness.isDone() && !readiness.isCompletedExceptionally();
         }
 
         Pod ready() {
@@ -199,6 +235,7 @@ final class Bank implements AutoCloseable {
         Pod stopsItself(String reason) {
             await(name + " stops itself", () -> log.status().fault() != null);
             assertThat(log.status().fault()).contains(reason);
+            assertThat(log.status().role()).isEqualTo(Role.FAULTED);
             assertThat(ended(log.read(Consistency.LOCAL, () -> 1))).isCompletedExceptionally();
             return this;
         }
@@ -243,12 +280,25 @@ final class Bank implements AutoCloseable {
             assertThat(total()).as("the total on " + name).isEqualTo(acknowledged);
         }
 
-        void stop() {
+        /** Hands over at once, and ends after the delay. */
+        void beginStop(Duration delay) {
+            transcript.note("stop " + name + " in " + delay);
             process.newThread("shutdown-hook", () -> {
+                        while (readiness == null) {
+                            process.park(Duration.ofMillis(10).toNanos());
+                        }
+                        if (!delay.isZero()) {
+                            CompletableFuture<Void> unused = node.prepareClose(delay);
+                            process.park(delay.toNanos());
+                        }
                         node.close();
                         process.kill();
                     })
                     .start();
+        }
+
+        void stop() {
+            beginStop(Duration.ZERO);
             await(name + " ends", () -> !process.isAlive());
         }
 
@@ -260,10 +310,14 @@ final class Bank implements AutoCloseable {
 
     /** Returns when the instance is ready, or never will be. */
     Pod start(String name, String version, Trait... traits) {
-        transcript.note("start " + name + " " + version + " " + List.of(traits));
-        Pod pod = new Pod(name, version, Set.of(traits));
+        Pod pod = launch(name, version, Set.of(traits));
         await(name + " starts", () -> pod.readiness != null && pod.readiness.isDone());
         return pod;
+    }
+
+    Pod launch(String name, String version, Set<Trait> traits) {
+        transcript.note("start " + name + " " + version + " " + new TreeSet<>(traits));
+        return new Pod(name, version, traits);
     }
 
     boolean hasFoundADifference() {

@@ -9,20 +9,36 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Plays each {@link ReleaseStory}. {@code -Dreleases.seeds=N} and {@code -Dnodes.seed=S} choose seeds. */
+/**
+ * Generates a {@link ServiceLife} for each seed, and plays each {@link ReleaseStory}. {@code -Dlives.seeds=N}, {@code
+ * -Dreleases.seeds=N} and {@code -Dnodes.seed=S} choose seeds.
+ */
 @Tag(Tier.SLOW)
 @Tag(Repetitions.TAG)
 class ReleaseStoriesTest {
-    static LongStream seeds() {
+    static LongStream lives() {
+        return seeds(Integer.getInteger("lives.seeds", Repetitions.of(12, 2000)));
+    }
+
+    static LongStream stories() {
+        return seeds(Integer.getInteger(
+                "releases.seeds", Repetitions.of(2 * ReleaseStory.values().length, 20 * ReleaseStory.ROUND)));
+    }
+
+    private static LongStream seeds(int count) {
         Long only = Long.getLong("nodes.seed");
         long first = Repetitions.firstSeed();
-        int count = Integer.getInteger(
-                "releases.seeds", Repetitions.of(2 * ReleaseStory.values().length, 20 * ReleaseStory.ROUND));
         return only != null ? LongStream.of(only) : LongStream.range(first, first + count);
     }
 
     @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @MethodSource("lives")
+    void shouldKeepWhatCallersWereToldThroughAServicesLife(long seed) {
+        assertThat(ServiceLife.failureOf(seed)).isEmpty();
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("stories")
     void shouldStopOnlyWrongReplicasAndKeepWhatWasAcknowledged(long seed) {
         assertThat(ReleaseStory.failureOf(seed)).isEmpty();
     }

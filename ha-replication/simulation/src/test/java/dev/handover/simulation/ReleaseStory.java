@@ -13,6 +13,7 @@ import static dev.handover.simulation.Bank.Trait.NEW_FORMAT;
 import static dev.handover.simulation.Bank.Trait.RANDOM;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Role;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.internal.BuildIdentity;
@@ -25,7 +26,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Good and bad releases of a state machine, rolling and blue-green. A seed chooses the story and the store. */
+/**
+ * Releases of a state machine in which a certain thing must happen, such as a roll-back or a report. A seed chooses the
+ * story and the store. {@link ServiceLife} generates the sequences between them.
+ */
 enum ReleaseStory {
     /** The new release would also take snapshots of what it replays. */
     ROLLING_RELEASE_REJECTS_OLD_COMMANDS {
@@ -43,24 +47,26 @@ enum ReleaseStory {
         }
     },
     /** Two of three have the new release, and one of them leads. */
-    ROLLING_RELEASE_REJECTS_A_LATER_COMMAND {
+    OLD_RELEASE_FOLLOWS_A_STRICTER_LEADER {
         @Override
         void play(Bank bank) {
             List<Pod> pods = three(bank);
+            Pod old = pods.get(0);
             Pod b = pods.get(1).restart("2", LIMIT).ready();
             Pod c = pods.get(2).restart("2", LIMIT).ready();
-            c.takeOverFrom(pods.get(0));
+            c.takeOverFrom(old);
             c.trickle(1);
             assertThat(c.book(LARGE)).isFalse();
-            b.stopsItself("accept-difference-from");
-            c.stopsItself("accept-difference-from");
-            assertThat(pods.get(0).book(LARGE)).isTrue();
-            assertThat(pods.get(0).total())
-                    .as("with the amount that was reported as rejected")
-                    .isEqualTo(bank.acknowledged + LARGE);
+            List.of(old, b, c).forEach(Pod::hasEverything);
+            assertThat(bank.hasFoundADifference()).isFalse();
+            old.takeOverFrom(c);
+            assertThat(old.book(LARGE)).isTrue();
+            b.stopsItself("take a snapshot on the leader");
+            c.stopsItself("take a snapshot on the leader");
+            old.hasEverything();
         }
     },
-    NEW_LEADER_HAS_ACKNOWLEDGED_WHAT_THE_OLD_RELEASE_REJECTS {
+    OLD_RELEASE_RETURNS_AFTER_A_SNAPSHOT {
         @Override
         void play(Bank bank) {
             Pod old = bank.start("a", "1", LIMIT).ready();
@@ -68,24 +74,32 @@ enum ReleaseStory {
             next.takeOverFrom(old);
             assertThat(next.book(LARGE)).isTrue();
             old.stopsItself("rejects the command at index");
+            old = old.restart("1", LIMIT).neverReady("take a snapshot on the leader");
             next.hasEverything();
+            next.snapshot();
+            next.trickle(1);
+            old.restart("1", LIMIT).ready().hasEverything();
         }
     },
     OPERATOR_ACCEPTS_THE_CORRECTED_RELEASE {
         @Override
         void play(Bank bank) {
-            Pod faulty = bank.start("a", "2", LIMIT).ready();
+            Pod faulty = bank.start("a", "2").ready();
             faulty.book(LARGE);
-            Pod corrected = bank.start("b", "3").neverReady("accept-difference-from=" + BuildIdentity.current());
+            Pod corrected = bank.start("b", "3", LIMIT).neverReady("accept-difference-from=" + BuildIdentity.current());
             corrected.stopsItself("acknowledged commands that this replica rejects are lost");
-            corrected = corrected.restart("3", ACCEPTS).ready();
+            corrected = corrected.restart("3", LIMIT, ACCEPTS).ready();
             corrected.takeOverFrom(faulty);
             corrected.trickle(2);
             faulty.hasEverything();
-            assertThat(corrected.total()).isEqualTo(bank.acknowledged + LARGE);
+            assertThat(corrected.total()).isEqualTo(bank.acknowledged - LARGE);
             assertThat(bank.transcript.lines())
                     .filteredOn(line -> line.contains("Both serve their own states"))
-                    .hasSizeBetween(1, 2);
+                    .hasSizeBetween(1, 3);
+            assertThat(corrected.log.status().snapshots().index()).isZero();
+            faulty.stop();
+            corrected.trickle(1);
+            assertThat(corrected.restart("3", LIMIT).ready().total()).isEqualTo(bank.acknowledged - LARGE);
         }
     },
     ROLLING_RELEASES_BY_THE_GUIDE {
@@ -120,31 +134,31 @@ enum ReleaseStory {
             blue.restart("1").ready().hasEverything();
         }
     },
-    /** Blue is alone, and younger than green. */
-    SWITCH_IS_ROLLED_BACK {
+    GREEN_ACCEPTS_WHAT_BLUE_CANNOT {
         @Override
         void play(Bank bank) {
-            Pod blue = bank.start("blue", "1").ready();
-            Pod green = bank.start("green1", "2", LIMIT).ready();
-            bank.start("green2", "2", LIMIT).ready();
-            Pod young = bank.start("blue2", "1").ready();
-            blue.stop();
-            CompletableFuture<SwitchResult> result = bake(bank, young);
-            green.book(LARGE);
+            Pod blue = bank.start("blue", "1", LIMIT).ready();
+            Pod green = bank.start("green", "2").ready();
+            CompletableFuture<SwitchResult> result = bake(bank, green);
+            assertThat(green.book(LARGE)).isTrue();
+            blue.stopsItself("rejects the command at index");
+            green.trickle(8); // longer than the bake time
+            blue = blue.restart("1", LIMIT).ready();
             assertThat(bank.ended(result).join().outcome()).isEqualTo(SwitchStep.ROLLED_BACK);
-            assertThat(young.book(LARGE)).isTrue();
+            assertThat(result.join().reason()).contains("cannot apply a command of group bank");
+            assertThat(blue.log.status().role()).isEqualTo(Role.LEADER);
+            blue.hasEverything();
         }
     },
-    COMMITTED_COLOUR_RETURNS_TO_A_FAULTY_STAND_IN {
+    WANTED_COLOUR_RETURNS_TO_A_LAXER_STAND_IN {
         @Override
         void play(Bank bank) {
-            Pod blue = bank.start("blue", "1").ready();
-            Pod green = bank.start("green", "2", LIMIT).ready();
+            Pod blue = bank.start("blue", "1", LIMIT).ready();
+            Pod green = bank.start("green", "2").ready();
             blue.stop();
-            green.book(LARGE);
-            blue = bank.start("blue", "1").ready();
-            green.stopsItself("rejects the command at index");
-            assertThat(blue.book(LARGE)).isTrue();
+            assertThat(green.book(LARGE)).isTrue();
+            bank.start("blue", "1", LIMIT).ready().hasEverything();
+            green.hasEverything();
         }
     },
     SWITCH_NAMES_A_NEW_ANSWER {
@@ -261,12 +275,90 @@ enum ReleaseStory {
         @Override
         void play(Bank bank) {
             Pod old = bank.start("a", "1").ready();
-            Pod blue = bank.start("blue", "2", LIMIT).ready();
+            old.book(LARGE);
+            bank.start("blue", "2", LIMIT).neverReady("rejects the command at index");
             old.trickle(3);
-            int rejectedByBlue = old.book(LARGE) ? 0 : LARGE;
-            blue.stopsItself("rejects the command at index");
-            blue.restart("2", LIMIT).neverReady("rejects the command at index");
-            assertThat(old.total()).isEqualTo(bank.acknowledged + rejectedByBlue);
+            old.hasEverything();
+        }
+    },
+    STRICTER_RELEASE_STARTS_ALONE {
+        @Override
+        void play(Bank bank) {
+            Pod old = bank.start("a", "1").ready();
+            old.book(LARGE);
+            old.restart("2", LIMIT)
+                    .neverReady("first run release 1@")
+                    .restart("1")
+                    .ready()
+                    .hasEverything();
+        }
+    },
+    RELEASE_WITH_OTHER_ANSWERS_STARTS_ALONE {
+        @Override
+        void play(Bank bank) {
+            Pod pod = bank.start("a", "1").ready();
+            pod.trickle(1);
+            pod = pod.restart("2", NEW_ANSWER, DECLARED).ready();
+            assertThat(bank.hasFoundADifference()).isFalse();
+            pod.restart("2", NEW_ANSWER).ready().hasEverything();
+            assertThat(bank.hasFoundADifference()).isTrue();
+        }
+    },
+    STOPPING_LEADER_PREFERS_ITS_BUILD {
+        @Override
+        void play(Bank bank) {
+            Pod leader = bank.start("a", "1").ready();
+            bank.start("b", "2").ready();
+            Pod heir = bank.start("c", "1").ready();
+            bank.start("d", "2").ready();
+            leader.trickle(1);
+            leader.stop();
+            assertThat(heir.log.status().role()).isEqualTo(Role.LEADER);
+        }
+    },
+    STOPPING_NODES_HAVE_NO_VOTE {
+        @Override
+        void play(Bank bank) {
+            List<Pod> pods = three(bank);
+            Pod staying = pods.get(2).restart("1", FEE).ready();
+            pods.subList(0, 2).forEach(pod -> pod.beginStop(Duration.ofSeconds(5)));
+            staying.trickle(1);
+            staying.book(LARGE);
+            staying.trickle(6);
+            assertThat(staying.total()).isEqualTo(bank.acknowledged + 1);
+        }
+    },
+    /** With disks, the replay of the old release ends at the unreadable snapshot, before the record. */
+    OLD_RELEASE_REPLAYS_FROM_AN_EARLIER_SNAPSHOT {
+        @Override
+        void play(Bank bank) {
+            Pod pod = bank.start("a", "1").ready();
+            pod.trickle(1);
+            pod.snapshot();
+            pod = pod.restart("2", LIMIT, NEW_FORMAT).ready();
+            assertThat(pod.book(LARGE)).isFalse();
+            if (!pod.node.isDisposable()) {
+                pod.snapshot();
+            }
+            pod.restart("1").ready().hasEverything();
+        }
+    },
+    /** The successor knows only from its snapshot that the leader has recorded outcomes. */
+    SUCCESSOR_RECORDS_THE_LAST_COMMANDS {
+        @Override
+        void play(Bank bank) {
+            bank.settings = builder -> builder.snapshotMarginEntries(0);
+            Pod leader = bank.start("a", "1").ready();
+            for (int left = 2; left > 0; left--) {
+                leader.trickle(1);
+                bank.simulator.sleep(Duration.ofSeconds(1));
+                leader.snapshot();
+            }
+            Pod successor = bank.start("b", "1").ready();
+            leader.book(LARGE);
+            leader.process.kill();
+            successor.hasEverything();
+            successor.restart("2", LIMIT).neverReady("rejects the command at index");
         }
     };
 
@@ -302,12 +394,12 @@ enum ReleaseStory {
         return pods;
     }
 
-    private static CompletableFuture<SwitchResult> bake(Bank bank, Pod blue) {
+    private static CompletableFuture<SwitchResult> bake(Bank bank, Pod pod) {
         bank.await(
                 "green can be switched to",
-                () -> bank.ended(blue.service.check("green")).join().isEmpty());
-        var result = blue.service.switchTo(SwitchPlan.to("green").withBakeTime(Duration.ofSeconds(5)));
-        bank.await("green bakes", () -> blue.service.status().step() == SwitchStep.BAKE);
+                () -> bank.ended(pod.service.check("green")).join().isEmpty());
+        var result = pod.service.switchTo(SwitchPlan.to("green").withBakeTime(Duration.ofSeconds(5)));
+        bank.await("green bakes", () -> pod.service.status().step() == SwitchStep.BAKE);
         return result;
     }
 

@@ -71,6 +71,8 @@ public final class Runs {
             return JobCalendar.failureOf(seed);
         } else if (className.equals(ReleaseStory.class.getName())) {
             return ReleaseStory.failureOf(seed);
+        } else if (className.equals(ServiceLife.class.getName())) {
+            return ServiceLife.failureOf(seed);
         }
         boolean isHarmless = className.equals(HarmlessEvents.class.getName());
         try (World world = new World(seed)) {

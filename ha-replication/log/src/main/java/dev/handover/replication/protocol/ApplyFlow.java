@@ -37,8 +37,12 @@ final class ApplyFlow {
         return ++lastFetchId;
     }
 
+    boolean isFull() {
+        return unappliedBytes >= state.options.maxUnappliedBytes();
+    }
+
     void advance() {
-        while (handedIndex < state.commitIndex && unappliedBytes < state.options.maxUnappliedBytes() && fetchId == 0) {
+        while (handedIndex < state.commitIndex && !isFull() && fetchId == 0) {
             List<LogEntry> entries =
                     state.log.entries(handedIndex + 1, state.commitIndex, state.options.maxAppendBytes());
             if (entries.isEmpty()) {
@@ -94,8 +98,10 @@ final class ApplyFlow {
             bytes += entry.size();
         }
         handedIndex = entries.get(entries.size() - 1).index();
-        unapplied.add(new Handed(handedIndex, bytes));
-        unappliedBytes += bytes;
+        if (handedIndex > appliedIndex) { // O4: otherwise, the state has skipped them with a snapshot
+            unapplied.add(new Handed(handedIndex, bytes));
+            unappliedBytes += bytes;
+        }
         state.effects.add(new Effect.Apply(entries));
     }
 }

@@ -217,6 +217,23 @@ public sealed interface Event {
     /** The patience of a group that only elects a job's leader (R32); at first 0. Send it before {@link Start}. */
     record JobPatience(long nanos) implements Hint {}
 
+    /**
+     * Has a leader mark its barrier, and commit a record of its last outcomes before it leaves (O2).
+     *
+     * @param mark identifies this replica's build; 0, as at first, if it records nothing
+     * @param sameBuild the nodes of that build, which a transfer prefers (O7)
+     */
+    record RecordsOutcomes(long mark, Set<NodeId> sameBuild) implements Hint {}
+
+    /** Why the state machine does not apply what it was given; at first {@link #NONE}. */
+    enum Obstacle implements Hint {
+        NONE,
+        /** It waits for a record of outcomes that is not committed yet (O3), which it would not do as the leader. */
+        AWAITS_RECORD,
+        /** Its state contradicts a record, so it cannot lead before a snapshot has replaced that state (O4, O5). */
+        WRONG_STATE
+    }
+
     /** No job of an earlier leadership runs any more. Answers {@link ReplicaStatus#awaitsEndOfJob} (R32). */
     record JobEnded() implements Hint {}
 

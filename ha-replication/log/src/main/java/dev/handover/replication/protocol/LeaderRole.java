@@ -51,6 +51,11 @@ final class LeaderRole {
     private long announcedNanos = Long.MIN_VALUE / 2;
     private long drainDeadlineNanos = Long.MAX_VALUE;
 
+    // O2: the last command of this leadership, the last command that has a record, and the index of that record.
+    private long commandIndex;
+    private long recordedIndex;
+    private long recordIndex;
+
     /**
      * Begins to lead. The whole local log counts, and the barrier is appended after it (R9). With a spare member, the
      * log is completed from that of another member first (R26).
@@ -96,7 +101,8 @@ final class LeaderRole {
         quorum.begins(barrierIndex);
         long timestamp = clock.timestamp(); // R19: log time never decreases
         state.log.append(List.of(LogEntry.barrier(
-                barrierIndex, configuration.epoch(), timestamp, FeatureLevels.barrierPayload(configuration))));
+                        barrierIndex, configuration.epoch(), timestamp, FeatureLevels.barrierPayload(configuration))
+                .withMark(state.outcomes.mark())));
         shipping.begin();
     }
 
@@ -263,7 +269,23 @@ final class LeaderRole {
                         : catchUpThrottle.asksToWait());
     }
 
+    /** O2: returns whether commands of this leadership have no record of their outcomes in the log. */
+    boolean lacksRecord() {
+        return state.outcomes.mark() != 0 && commandIndex > recordedIndex;
+    }
+
+    /** O2: returns whether the last record is committed, and that replica has it. */
+    boolean isRecordedOn(FollowerProgress heir) {
+        return !lacksRecord() && Math.min(state.commitIndex, heir.match) >= recordIndex;
+    }
+
     void propose(List<? extends Proposed> proposals) {
+        if (!proposals.isEmpty() && proposals.get(0).sessionId() == LogEntry.OUTCOMES_SESSION && recovery == null) {
+            append(proposals); // O1: no limit applies, because the callers already have their answers
+            recordIndex = state.log.lastIndex();
+            recordedIndex = proposals.get(0).sequence();
+            return;
+        }
         if (drainDeadlineNanos != Long.MAX_VALUE || recovery != null) {
             state.effects.add(new Effect.Rejected(proposals, Effect.Rejection.NOT_LEADER));
             return;
@@ -276,6 +298,10 @@ final class LeaderRole {
             state.effects.add(new Effect.Rejected(proposals, Effect.Rejection.OVERLOADED));
             return;
         }
+        append(proposals);
+    }
+
+    private void append(List<? extends Proposed> proposals) {
         long first = state.log.lastIndex() + 1;
         long timestamp = clock.timestamp(); // R19: log time never decreases
         List<LogEntry> entries = new ArrayList<>(proposals.size());
@@ -287,6 +313,7 @@ final class LeaderRole {
             entries.add(entry);
             bytes += entry.size();
             last = entry;
+            commandIndex = entry.isCommand() ? entry.index() : commandIndex;
         }
         state.log.append(entries);
         state.leases.demanded();
@@ -669,7 +696,7 @@ final class LeaderRole {
         }
         boolean committed = state.commitIndex == state.log.lastIndex();
         boolean applied = state.apply.appliedIndex() >= state.commitIndex; // more only after E3
-        if (committed && applied) {
+        if (committed && applied && !lacksRecord()) {
             return "everything up to " + state.commitIndex + " is committed on " + group.configuration.inSync();
         }
         return state.now >= drainDeadlineNanos

@@ -21,6 +21,12 @@ public final class LogEntry {
      */
     public record Head(long epoch, long timestamp, Kind kind, long sessionId, long answeredBelow) {}
 
+    /**
+     * The session of the entries in which a leader records the outcomes of commands. Their sequence is the last index
+     * that they cover. Ids of real sessions are indexes of the log, which never become as high.
+     */
+    public static final long OUTCOMES_SESSION = Long.MAX_VALUE - 1;
+
     private static final byte[] NOTHING = {};
     private static final int OVERHEAD = 64;
 
@@ -108,7 +114,10 @@ public final class LogEntry {
         return index;
     }
 
-    /** Returns the number in its session of a {@link Kind#COMMAND} with a session, from 1; otherwise 0. */
+    /**
+     * Returns the number in its session of a {@link Kind#COMMAND} with a session, from 1. A barrier has the mark of its
+     * leader's build here if that leader records outcomes. Otherwise, it is 0.
+     */
     public long sequence() {
         return sequence;
     }
@@ -170,6 +179,16 @@ public final class LogEntry {
         return head.kind;
     }
 
+    /** Returns whether this is a command for the state machine, and no note of the library in the form of one. */
+    public boolean isCommand() {
+        return head.kind == Kind.COMMAND && head.sessionId < OUTCOMES_SESSION;
+    }
+
+    /** Returns whether this entry records the outcomes of earlier commands. */
+    public boolean isOutcomeRecord() {
+        return head.sessionId == OUTCOMES_SESSION;
+    }
+
     /** Returns the session's id, see {@link Head}. */
     public long sessionId() {
         return head.sessionId;
@@ -188,6 +207,11 @@ public final class LogEntry {
     /** Returns the barrier of an epoch with a payload, see {@link FeatureLevels#BARRIER_REASON}. */
     public static LogEntry barrier(long index, long epoch, long timestamp, byte[] payload) {
         return new LogEntry(index, epoch, timestamp, Kind.BARRIER, 0, 0, 0, payload);
+    }
+
+    /** Returns this barrier for a leader that records outcomes, see {@link #sequence}. */
+    public LogEntry withMark(long mark) {
+        return new LogEntry(index, mark, head, source, place);
     }
 
     /** Returns the approximate size in memory, on the wire and on disk, in bytes. */

@@ -43,6 +43,8 @@ final class OwnApplier {
      */
     private boolean catchingUp;
 
+    Event.Obstacle obstacle = Event.Obstacle.NONE;
+
     private boolean behind;
     private long targetIndex;
     private long targetSinceNanos;
@@ -121,7 +123,7 @@ final class OwnApplier {
 
     /** Returns whether there is so much to apply that requests would wait for long. */
     boolean isBehind() {
-        return watched && behind;
+        return obstacle == Event.Obstacle.NONE ? watched && behind : obstacle == Event.Obstacle.WRONG_STATE;
     }
 
     long appliedIndex() {

@@ -149,6 +149,10 @@ public final class ReplicaProtocol {
         } else if (hint instanceof Event.Placement placement) {
             state.limit.announced(placement.nodes());
             state.limit.shun(placement.shunned());
+        } else if (hint instanceof Event.RecordsOutcomes outcomes) {
+            state.outcomes = outcomes;
+        } else if (hint instanceof Event.Obstacle obstacle) {
+            state.applier.obstacle = obstacle;
         } else if (hint instanceof Event.JobPatience patience) {
             state.pledges.patience(patience.nanos());
         } else if (hint instanceof Event.JobEnded && status.awaitsEndOfJob()) {

@@ -75,6 +75,8 @@ final class ReplicaState {
     /** R34: judges the silence of other nodes for all groups of this one. */
     FailureDetector detector;
 
+    Event.RecordsOutcomes outcomes = new Event.RecordsOutcomes(0, Set.of());
+
     /** R20: the feature level must not rise while this is set. */
     boolean featureLevelHeld;
     /** R20: a node that has announced a replica cannot read {@link FeatureLevels#SHARED_STATE}. */

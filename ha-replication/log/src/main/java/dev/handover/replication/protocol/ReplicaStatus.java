@@ -170,11 +170,28 @@ public final class ReplicaStatus {
 
     /**
      * Returns whether new commands should wait a moment before they are proposed, so that another replica can catch up
-     * (R24), or this one can complete its log (R26). They never wait longer than one failure timeout.
+     * (R24), or this one can complete its log (R26). They never wait longer than one failure timeout for that. They also
+     * wait during the last steps of a transfer (O2).
      */
     public boolean asksToWait() {
         LeaderRole leading = roles.leading();
-        return leading != null && leading.asksToWait();
+        return leading != null && (leading.asksToWait() || transfer.holdsCommands());
+    }
+
+    /** Returns whether this leader has appended commands whose outcomes its log does not record yet (O2). */
+    public boolean lacksRecord() {
+        LeaderRole leading = roles.leading();
+        return leading != null && leading.lacksRecord();
+    }
+
+    /** Returns whether this replica transfers the leadership or is being stopped. */
+    public boolean isLeaving() {
+        return transfer.isUnderWay() || state.stopping;
+    }
+
+    /** Returns whether no further entries are passed to the state machine before it has applied some. */
+    public boolean isApplierFull() {
+        return state.apply.isFull();
     }
 
     /** Returns the state of the other replicas, as this leader sees them; empty if this replica does not lead. */

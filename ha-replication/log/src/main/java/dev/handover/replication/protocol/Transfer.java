@@ -13,14 +13,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  * <li>The leader waits until the target holds what the log contained when the transfer was requested.
- * <li>It proposes the target as leader of the next epoch, with the same in-sync set, but without itself if its disk
+ *   <li>If it records outcomes, it holds new commands from then on, and commits its last record (O2).
+ *   <li>It proposes the target as leader of the next epoch, with the same in-sync set, but without itself if its disk
  *   makes no progress and commits would wait for it.
  * <li>It continues to serve until it <em>learns</em> that the proposal is stored.
  * <li>It informs all replicas at once, after everything that it has sent before, and follows.
  * </ol>
  *
- * <p>The target may begin to lead before the old leader knows, exactly as in a failover (R9, R26). Neither the
- * compare-and-set nor a doubt about its outcome interrupts the service.
+ * <p>The target may begin to lead before the old leader knows, exactly as in a failover (R9, R26). Apart from the held
+ * commands, neither the compare-and-set nor a doubt about its outcome interrupts the service.
  *
  * <p>The object outlives the leadership: the old leader also reports when the new one serves, so that the pause is
  * measured on one clock.
@@ -59,6 +60,13 @@ final class Transfer {
     /** Reason for which the core itself has requested the transfer; empty if a caller has. */
     private String why = "";
 
+    /** O2: new commands wait until then. */
+    private long holdUntilNanos;
+    /** The applied index when that time was set; negative before commands are held. */
+    private long heldIndex;
+
+    private boolean isAfterFault;
+
     Transfer(ReplicaState state, ConfigurationAgent agent) {
         this.state = state;
         this.agent = agent;
@@ -70,9 +78,19 @@ final class Transfer {
         return phase != Phase.NONE;
     }
 
+    boolean holdsCommands() {
+        return (phase == Phase.CATCHING_UP || phase == Phase.PROPOSED) && heldIndex >= 0 && state.now < holdUntilNanos;
+    }
+
     /** Requests a transfer for the core itself, to that node, or to the best one for null. */
     void askForItself(LeaderRole leading, @Nullable NodeId heir, long timeout, String reason) {
         ask(new Event.Transfer(--ownId, heir, timeout), reason, leading, state.self.node());
+    }
+
+    /** Requests a transfer because this replica is impaired. It does not wait for a record (O2). */
+    void askAfterFault(LeaderRole leading, long timeout, String reason) {
+        askForItself(leading, null, timeout, reason);
+        isAfterFault = true;
     }
 
     void ask(Event.Transfer request, @Nullable LeaderRole leading, @Nullable NodeId leader) {
@@ -95,6 +113,8 @@ final class Transfer {
         doubtTold = false;
         why = reason;
         awaitsState = false;
+        heldIndex = -1;
+        isAfterFault = false;
         roomOnly = !reason.isEmpty() && wanted == null && state.disk.lacksRoom();
         phase = Phase.CATCHING_UP;
         emitStep(
@@ -185,13 +205,38 @@ final class Transfer {
         }
         awaitsState = best != null && !state.readiness.isReady(best.id);
         if (best != null && (!awaitsState || state.disk.standsStill())) { // R7: late answers are better than none
-            propose(leading.configuration(), best.id);
+            if (hasLastRecord(leading, best)) {
+                propose(leading.configuration(), best.id);
+            }
         }
     }
 
     /**
+     * O2: holds new commands, and returns whether the heir knows all outcomes that callers were told. The wait ends
+     * when nothing is applied for a failure timeout, and a transfer after a fault does not wait at all.
+     */
+    private boolean hasLastRecord(LeaderRole leading, FollowerProgress heir) {
+        if (state.outcomes.mark() == 0 || isAfterFault || state.disk.standsStill()) {
+            return true;
+        } else if (heldIndex < 0 || holdsCommands() && heldIndex != state.apply.appliedIndex()) {
+            heldIndex = state.apply.appliedIndex();
+            holdUntilNanos = state.now + state.options.failureTimeoutNanos();
+        }
+        if (holdsCommands() && !leading.isRecordedOn(heir)) {
+            return false;
+        } else if (holdsCommands() && !hasSameBuild(heir)) {
+            holdUntilNanos = deadlineNanos; // also outlasts a slow store, because that build may decide otherwise
+        }
+        return true;
+    }
+
+    private boolean hasSameBuild(FollowerProgress heir) {
+        return state.outcomes.sameBuild().contains(heir.id.node());
+    }
+
+    /**
      * Compares two targets that both hold enough. These criteria count, in this order: whether a target could answer at
-     * once, whether it has room (R15), its rank (R23), and how much it holds.
+     * once, whether it has room (R15), its rank (R23), its build (O7), and how much it holds.
      */
     private boolean isBetter(FollowerProgress one, FollowerProgress other) {
         boolean ready = state.readiness.isReady(one.id);
@@ -202,6 +247,7 @@ final class Transfer {
             return other.lacksRoom();
         }
         int difference = Integer.compare(state.preference.rank(one.id.node()), state.preference.rank(other.id.node()));
+        difference = difference != 0 ? difference : Boolean.compare(hasSameBuild(one), hasSameBuild(other));
         return difference != 0 ? difference > 0 : one.match > other.match;
     }
 

@@ -40,7 +40,7 @@ final class TransferTriggers {
             if (why.equals(state.applier.whyGiveUp())) {
                 state.applier.gaveUp();
             }
-            transfer.askForItself(leadership, null, timeout, why);
+            transfer.askAfterFault(leadership, timeout, why);
         }
     }
 

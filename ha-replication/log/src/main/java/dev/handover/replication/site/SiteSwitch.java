@@ -127,7 +127,7 @@ final class SiteSwitch {
                 .filter(copy -> copy.endsAt(end.index(), end.epoch()))
                 .count();
         boolean isHeld = holders >= needed(copies) && (holders == copies.size() || took > ALL_NANOS);
-        if (isHeld && state.host.appliedIndex() == end.index()) {
+        if (isHeld && state.host.appliedIndex() == end.index() && !state.core.lacksRecord()) { // O2
             step = Step.SEALED;
             propose(end);
         } else if (took > DRAIN_NANOS) {

@@ -1,6 +1,7 @@
 package dev.handover.takeover.bluegreen;
 
 import dev.handover.GroupId;
+import dev.handover.NodeId;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.ReplicatedLog;
@@ -19,6 +20,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +68,9 @@ final class Participant {
     private boolean ready;
     private boolean drained;
     private boolean refuses;
+    /** Why the open switch must not commit, because an instance cannot follow this one; empty if all can. */
+    private String unfollowed = "";
+
     private List<String> overdue = List.of();
 
     /** @param asksWhenIdle whether the readiness of an instance that is not live is also needed between switches */
@@ -190,12 +195,22 @@ final class Participant {
         publish();
     }
 
-    /** Lets the comparison of state machines know which release must never be stopped. */
+    /** Lets the comparison of state machines know whose snapshots the archive gets. */
     private void shareWantedVersion(Release wanted, List<ReplicatedLog> covered) {
         boolean hasColour = wanted.colour().equals(instance.colour());
         int rank = wanted.includes(instance.colour(), instance.version()) ? 2 : hasColour ? 1 : 0;
         WantedVersions.View view = new WantedVersions.View(wanted.toString().hashCode(), rank);
-        covered.forEach(log -> NodeVetoes.wantedVersions(instance.node()).set(log.group(), view));
+        WantedVersions versions = NodeVetoes.wantedVersions(instance.node());
+        for (ReplicatedLog log : covered) {
+            versions.set(log.group(), view);
+            NodeId lost = versions.takeLostFollower(log.group());
+            if (lost != null && !hasColour) {
+                unfollowed =
+                        lost + " cannot apply a command of group " + log.group() + " that this version has accepted";
+                // The wanted colour can then begin after that command. A failure is logged and published.
+                CompletableFuture<Long> unused = log.snapshot();
+            }
+        }
     }
 
     private void takePart(SwitchRecord record, Switching current) {
@@ -242,6 +257,7 @@ final class Participant {
         if (!current.id().equals(switchId)) {
             hooks.cancel("another switch has begun");
             switchId = current.id();
+            unfollowed = "";
             signals = Signals.NONE;
             instance.traffic().markJobs();
             overdue = List.of();
@@ -338,7 +354,8 @@ final class Participant {
     private void gate(Switching current, boolean countsBreakers) {
         askReadiness(countsBreakers, answer -> {
             String difference = NodeVetoes.wantedVersions(instance.node()).difference(instance.claim()::covers);
-            Task gate = answer.isDone() ? new Task(answer.state(), difference) : answer;
+            Task ready = answer.isDone() ? new Task(answer.state(), difference) : answer;
+            Task gate = unfollowed.isEmpty() ? ready : Task.failed(unfollowed);
             ended(current, with(report.applied(), report.warm(), gate, report.drain()));
         });
     }

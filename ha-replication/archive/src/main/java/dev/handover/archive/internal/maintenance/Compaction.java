@@ -141,15 +141,17 @@ final class Compaction {
         return true;
     }
 
-    /** Archives the replica's newest snapshot if that saves a restore much work. Returns whether it did. */
+    /** Archives a snapshot that saves a restore much work, or that a start needs. Returns whether it did. */
     private boolean archiveSnapshot(ArchiveHistory history, Configuration configuration) throws IOException {
         Repair repair = completion.repair(history, configuration);
         SnapshotInfo newest = repair.newestSnapshot();
-        if (newest == null || !isWorthIt(history, newest.position().index())) {
+        SnapshotInfo chosen =
+                newest != null && isWorthIt(history, newest.position().index()) ? newest : repair.missingStart();
+        if (chosen == null) {
             return false;
         }
-        Stored stored = repair.snapshot(newest, () -> !scheduler.isOutrun());
-        reporter.report(ArchiveStep.SNAPSHOT, newest.position().index(), "archived with " + stored.bytes() + " bytes");
+        Stored stored = repair.snapshot(chosen, () -> !scheduler.isOutrun());
+        reporter.report(ArchiveStep.SNAPSHOT, chosen.position().index(), "archived with " + stored.bytes() + " bytes");
         return true;
     }
 

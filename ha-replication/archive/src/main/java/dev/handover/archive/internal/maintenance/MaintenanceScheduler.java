@@ -89,6 +89,9 @@ public final class MaintenanceScheduler {
     /** Log time of the first entry of the group; 0 if it is not known. It never changes. */
     private volatile long beginMillis;
 
+    /** {@link ArchiveSource#startingSnapshot} at the beginning of the last run. */
+    private volatile long seenStart;
+
     private volatile long nextNanos;
     private volatile long lookNanos;
     private volatile long archivedTo;
@@ -329,7 +332,7 @@ public final class MaintenanceScheduler {
      */
     public boolean isDue(long nowNanos, int groups) {
         if (compaction != null) {
-            return active && nowNanos - nextNanos >= 0;
+            return active && (nowNanos - nextNanos >= 0 || source.startingSnapshot() != seenStart);
         }
         return active && (nowNanos - nextNanos >= 0 || others.isDue(nowNanos - groups * OTHERS_OF_EACH_NANOS))
                 || lineage != null && nowNanos - lookNanos >= Math.max(0, groups * CHECK_PER_GROUP_NANOS - CHECK_NANOS);
@@ -378,6 +381,7 @@ public final class MaintenanceScheduler {
     public void run() {
         synchronized (this) {
             ranNanos = clock.getAsLong();
+            seenStart = source.startingSnapshot();
             nextNanos = ranNanos + IDLE_NANOS;
             storedBytes = 0;
             storedObjects = 0;

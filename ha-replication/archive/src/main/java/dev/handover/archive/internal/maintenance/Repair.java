@@ -58,6 +58,18 @@ final class Repair {
         return !own.isEmpty() && (isPresent || own.get(0).lineage().equals(history.lineage())) ? own.get(0) : null;
     }
 
+    /** O8: returns the oldest snapshot with which the replica's build can start, unless the archive has such a one. */
+    @Nullable
+    SnapshotInfo missingStart() {
+        long index = source.startingSnapshot();
+        return index == 0 || history.snapshots().ceilingKey(index) != null || newestSnapshot() == null
+                ? null
+                : trustedSnapshots().stream()
+                        .filter(info -> info.position().index() >= index)
+                        .reduce((newer, older) -> older)
+                        .orElse(null);
+    }
+
     private List<SnapshotInfo> trustedSnapshots() {
         return source.hasTrustedState() ? source.snapshots().list() : List.of();
     }

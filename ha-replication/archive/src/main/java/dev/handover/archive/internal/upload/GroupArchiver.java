@@ -183,7 +183,11 @@ public final class GroupArchiver implements UploadProgress {
         if (Completion.restorableTo(listed) < index && !group.keepsOnlyNewestState()) {
             group.keyCheck().run();
         }
-        return group.completion().fill(listed, configuration, index);
+        boolean isComplete = group.completion().fill(listed, configuration, index);
+        if (isComplete && group.keepsOnlyNewestState()) {
+            group.completion().fillStart(listed, configuration);
+        }
+        return isComplete;
     }
 
     /** Returns the last entry of this history that is known to be restorable; 0 if there is none. Cheap. */

@@ -75,7 +75,8 @@ public record RestoredHistory(UUID lineage, long epoch, long index) {
 
         long index = last + 1;
         long millis = Math.max(writer.end().timestamp(), environment.currentTimeMillis());
-        writer.append(List.of(LogEntry.barrier(index, epoch, millis)));
+        // With a mark, which no build has, the first leader records the outcomes of the commands before it.
+        writer.append(List.of(LogEntry.barrier(index, epoch, millis).withMark(1)));
         for (Iterator<byte[]> commands = cleanup.commands(index + 1).iterator(); commands.hasNext(); ) {
             writer.append(
                     List.of(new LogEntry(++index, epoch, millis, LogEntry.Kind.COMMAND, 0, 0, 0, commands.next())));
@@ -94,7 +95,7 @@ public record RestoredHistory(UUID lineage, long epoch, long index) {
         @Override
         public void append(List<LogEntry> entries) throws IOException {
             for (LogEntry entry : entries) {
-                if (entry.kind() == LogEntry.Kind.COMMAND) {
+                if (entry.isCommand()) {
                     cleanup.command(entry.payload());
                 }
             }

@@ -6,17 +6,21 @@ import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.comparison.ComparisonMessage.Report;
 import dev.handover.replication.internal.comparison.ComparisonMessage.Ruling;
 import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.internal.values.SnapshotRequest;
 import dev.handover.replication.internal.values.Standing;
+import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replica's part in the comparison. A follower reports its results until the leader has checked all of them, and a
- * leader judges. Both obey the ruling about themselves. On the applier thread, except where noted.
+ * One replica's part in the comparison. It decides when {@link Outcomes} are recorded and which commands wait for their
+ * record. A follower also reports its results until the leader has compared all of them, and a leader judges. Both obey
+ * the ruling about themselves. On the applier thread, except where noted.
  */
 public final class AnswerComparison {
     /** The state that is compared. */
@@ -24,8 +28,16 @@ public final class AnswerComparison {
         /** Returns whether the state is no longer used. */
         boolean hasEnded();
 
+        /** Returns whether not even a snapshot lets the replica continue. */
+        boolean hasStopped();
+
         /** Answers the reads that have waited for the first comparison. */
         void answerReads();
+
+        /** Applies, in a later task, the commands that need not wait any longer. */
+        void releaseHeld();
+
+        void takeSnapshot();
 
         /** Stops the replica, because its state is wrong. */
         void dismiss(String reason);
@@ -36,6 +48,12 @@ public final class AnswerComparison {
 
     private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+    /** O1: with the delay of two ticks, a command is recorded within a quarter of a second. */
+    private static final long MAX_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(240);
+
+    /** O4: how long a replica that cannot replay a command waits for the beginning of the leader's snapshot. */
+    private static final long SNAPSHOT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     /** Under load, a report is sent before the leader has forgotten its own checkpoints. */
     private static final int MAX_UNREPORTED = Results.WINDOW * Checkpoints.KEPT / 4;
 
@@ -43,9 +61,11 @@ public final class AnswerComparison {
     private final Owner owner;
     private final Results results;
     private final MachineRelease release;
+    private final long mark;
+    private final Outcomes outcomes;
     private final long startedNanos;
 
-    /** Time between two reports. It ends before an idle group rests. */
+    /** Time between two reports or records. It ends before an idle group rests. */
     private final long intervalNanos;
 
     private long barrierIndex;
@@ -56,7 +76,11 @@ public final class AnswerComparison {
     private long reportedIndex;
     private long snapshotIndex;
     private @Nullable Runnable waitingSnapshot;
+    private Set<NodeId> sameBuild = Set.of();
+    private boolean leadsOtherBuild;
+    private long differedNanos;
 
+    private volatile boolean isLeaving;
     private volatile long checkedIndex;
     private volatile boolean hasPassed;
     private volatile List<NodeId> keepers = List.of();
@@ -79,9 +103,13 @@ public final class AnswerComparison {
         release = ofApplication
                 ? MachineRelease.ofApplication(machine, replica.node().options())
                 : MachineRelease.ofLibrary(machine);
+        mark = release.mark();
+        outcomes = new Outcomes(replica, results, release);
         hasPassed = !ofApplication;
         startedNanos = replica.environment().nanoTime();
-        intervalNanos = replica.node().options().timeouts().failure().toNanos() / 2;
+        intervalNanos = Math.min(
+                MAX_INTERVAL_NANOS,
+                replica.node().options().timeouts().failure().toNanos() / 2);
     }
 
     /** Returns whether the message belongs to the comparison, and has no answers to commands. */
@@ -95,6 +123,47 @@ public final class AnswerComparison {
 
     public Results results() {
         return results;
+    }
+
+    public Outcomes outcomes() {
+        return outcomes;
+    }
+
+    /** Returns the mark of this replica's barriers; 0 if it records no outcomes. Any thread. */
+    public long mark() {
+        return mark;
+    }
+
+    /**
+     * O3: returns the index up to which commands may be applied. Only the leader, and followers of its build that have
+     * completed their replay, do not wait for the record.
+     */
+    public long applicableIndex() {
+        RecordsAhead ahead = outcomes.ahead();
+        long term = replica.standing().leadsSinceEpoch();
+        boolean decides = term != 0 && ahead.leaderEpoch() >= term || hasPassed && ahead.leaderMark() == mark;
+        return decides ? Long.MAX_VALUE : ahead.decidedIndex();
+    }
+
+    /** O2: sets whether each batch is recorded at once, because this leader is about to leave. On the event loop. */
+    public void hurry(boolean leaves) {
+        if (leaves != isLeaving) {
+            isLeaving = leaves;
+            replica.node().applier().run(this::record);
+        }
+    }
+
+    private void record() {
+        long term = servedTerm();
+        if (term != 0) {
+            outcomes.record(term);
+        }
+    }
+
+    /** Returns 0 unless this replica leads, and has applied all that was committed before. */
+    private long servedTerm() {
+        long term = replica.standing().leadsSinceEpoch();
+        return barrierEpoch < term || owner.hasEnded() ? 0 : term;
     }
 
     /** Returns whether what the replica has replayed at its start was compared, so that it may serve. Any thread. */
@@ -121,26 +190,37 @@ public final class AnswerComparison {
     }
 
     /**
-     * Lets a snapshot be completed when its entries are checked, or the replica has ended. The previous release would
-     * otherwise restart from a state that it has never had.
+     * O6: lets a snapshot be completed when its entries are checked. Other replicas would otherwise continue from a
+     * state that contradicts the log.
      */
     public void afterCheck(long index, Runnable snapshot) {
         snapshotIndex = index;
         waitingSnapshot = snapshot;
-        if (!releaseSnapshot()) {
+        record();
+        if (!releaseSnapshot(false)) {
             settledStanding = null;
             replica.node().loop().tryRun(replica::touch);
         }
     }
 
-    /** Returns whether no snapshot waits any longer. */
-    public boolean releaseSnapshot() {
+    /**
+     * Returns whether no snapshot waits any longer.
+     *
+     * @param isAbandoned whether a waiting snapshot will be discarded, and so need not be checked
+     */
+    public boolean releaseSnapshot(boolean isAbandoned) {
         Runnable snapshot = waitingSnapshot;
-        if (snapshot != null && (owner.hasEnded() || !isOnTrial() || hasPassed && checkedIndex >= snapshotIndex)) {
+        if (snapshot != null && (isAbandoned || isChecked(snapshotIndex))) {
             waitingSnapshot = null;
             snapshot.run();
         }
         return waitingSnapshot == null;
+    }
+
+    /** Commands without a record are checked only by the leader's ruling. */
+    private boolean isChecked(long index) {
+        return outcomes.checkedIndex() >= index
+                && (!isOnTrial() || hasPassed && checkedIndex >= Math.min(index, outcomes.neverRecordedIndex()));
     }
 
     public void barrierApplied(LogEntry barrier) {
@@ -150,8 +230,40 @@ public final class AnswerComparison {
 
     /** Called after a batch was applied. */
     public void applied() {
+        if (mark != 0 && (isLeaving || leadsOtherBuild || outcomes.checkedIndex() < barrierIndex)) {
+            record();
+        }
+        releaseSnapshot(false);
         if (results.index() - reportedIndex >= MAX_UNREPORTED || !hasPassed && reportedIndex < barrierIndex) {
             exchange();
+        }
+    }
+
+    /** Called when the state has contradicted a record. */
+    public void differs() {
+        differedNanos = replica.environment().nanoTime();
+        settledStanding = null;
+        replica.node().loop().tryRun(replica::touch);
+        exchange();
+    }
+
+    /**
+     * O4: a replica that is starting may begin after the command, if the leader's snapshot includes it. Otherwise, it
+     * stops. The request also shows the leader that this replica cannot follow.
+     */
+    private void awaitSnapshot(String difference) {
+        Standing standing = replica.standing();
+        NodeId leader = standing.leader();
+        boolean follows = leader != null && !standing.role().leads() && !standing.followsOtherSite();
+        if (leader != null && follows) {
+            replica.send(leader, SnapshotRequest.including(results.index()));
+        }
+        if (replica.snapshotBoard().status().receiving() != null) {
+            differedNanos = replica.environment().nanoTime();
+        }
+        if (hasPassed || !follows || replica.environment().nanoTime() - differedNanos >= SNAPSHOT_NANOS) {
+            owner.dismiss(difference);
+            settle(standing);
         }
     }
 
@@ -165,6 +277,9 @@ public final class AnswerComparison {
     /** On the event loop. */
     public void tick(long nowNanos, long appliedIndex) {
         boolean isSettled = isSettled(appliedIndex);
+        if (outcomes.difference() != null && replica.standing().role().leads()) {
+            isHurried = true; // O5: it must hand over at once
+        }
         if (wasSettled) { // waits first, so that a failover has the processors
             exchangedNanos = nowNanos;
             isHurried = !hasPassed;
@@ -177,6 +292,11 @@ public final class AnswerComparison {
     }
 
     private void exchange() {
+        String difference = outcomes.difference();
+        if (difference != null && !owner.hasStopped()) {
+            awaitSnapshot(difference);
+            return;
+        }
         Standing standing = replica.standing();
         NodeId leader = standing.leader();
         reportedIndex = results.index();
@@ -187,6 +307,7 @@ public final class AnswerComparison {
         Judge judging = judge();
         if (judging != null) {
             obey(judging.review(report()), standing);
+            record(); // not if it was dismissed, because its outcomes would then stop the replicas that are right
         } else if (owner.hasEnded()
                 || leader == null
                 || leader.equals(replica.self().node())) {
@@ -201,13 +322,13 @@ public final class AnswerComparison {
         }
     }
 
-    /** Returns null unless this replica leads, and has applied all that was committed before. */
     private @Nullable Judge judge() {
-        long term = replica.standing().leadsSinceEpoch();
-        if (term == 0 || barrierEpoch < term || owner.hasEnded()) {
+        long term = servedTerm();
+        if (term == 0) {
             judge = null;
+            leadsOtherBuild = false;
         } else if (judge == null || judgedTerm != term) {
-            judge = new Judge(replica, results, report(), barrierIndex, keepers);
+            judge = new Judge(replica, results, report(), barrierIndex, outcomes.neverRecordedIndex(), keepers);
             judgedTerm = term;
         }
         return judge;
@@ -238,7 +359,7 @@ public final class AnswerComparison {
             if (message instanceof Report report && judging != null) {
                 Report own = report();
                 if (report.history() == own.history()) {
-                    judging.reported(node, report, own);
+                    judging.reported(node, report, own, hasPassed);
                     obey(judging.review(own), standing);
                 }
             } else if (message instanceof Ruling ruling
@@ -258,6 +379,8 @@ public final class AnswerComparison {
         if (!ruling.dismissal().isEmpty()) {
             owner.dismiss(ruling.dismissal());
             return;
+        } else if (judge != null && mark != 0) {
+            noteBuilds(judge);
         }
         checkedIndex = ruling.checkedIndex();
         keepers = ruling.keepers();
@@ -268,16 +391,33 @@ public final class AnswerComparison {
         if (ruling.passes() && !hasPassed) {
             hasPassed = true;
             owner.answerReads();
+            owner.releaseHeld();
         }
-        if (releaseSnapshot()
+        if (outcomes.hasChangedThePast() && ruling.passes() && keepers.isEmpty()) {
+            outcomes.snapshotRequested(); // O8: the remaining build must be able to start without that setting
+            owner.takeSnapshot();
+        }
+        if (releaseSnapshot(false)
                 && ruling.passes()
-                && (judge != null || checkedIndex >= results.index() && reportedIndex == results.index())) {
+                && !outcomes.hasChangedThePast()
+                && (judge != null
+                        ? outcomes.checkedIndex() >= results.index()
+                        : checkedIndex >= results.index() && reportedIndex == results.index())) {
             settle(standing);
         }
     }
 
+    private void noteBuilds(Judge judging) {
+        leadsOtherBuild = !judging.followers(false).isEmpty();
+        Set<NodeId> same = judging.followers(true);
+        if (!same.equals(sameBuild)) {
+            sameBuild = same;
+            replica.post(new Event.RecordsOutcomes(mark, same));
+        }
+    }
+
     private void settle(Standing standing) {
-        if (releaseSnapshot()) {
+        if (releaseSnapshot(false)) {
             settledIndex = results.index();
             settledStanding = standing;
         }

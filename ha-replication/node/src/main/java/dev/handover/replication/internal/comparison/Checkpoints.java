@@ -17,7 +17,11 @@ final class Checkpoints {
      *
      * @param answers a sum since the replica's last restore, so only its growth between two indexes is comparable
      */
-    record Checkpoint(long index, long answers, OptionalLong state) {}
+    record Checkpoint(long index, long answers, OptionalLong state) {
+        boolean hasOtherState(Checkpoint other) {
+            return state.isPresent() && other.state.isPresent() && !state.equals(other.state);
+        }
+    }
 
     /** A difference, with the entries in which it has appeared. */
     record Mismatch(long first, long last, Difference what) {}
@@ -39,24 +43,33 @@ final class Checkpoints {
         return List.copyOf(byIndex.tailMap(index, true).values());
     }
 
-    @Nullable
-    Mismatch firstMismatch(Checkpoints other) {
-        return other == this ? null : firstMismatch(other, other);
+    /** Compares states only, at the indexes that the witness has, too. Returns the first at which they differ, or -1. */
+    long firstOtherState(Checkpoints other, Checkpoints witness) {
+        for (Checkpoint ours : byIndex.values()) {
+            Checkpoint theirs = other.byIndex.get(ours.index);
+            if (theirs != null && witness.has(ours.index) && ours.hasOtherState(theirs)) {
+                return ours.index;
+            }
+        }
+        return -1;
     }
 
-    /** Compares only at the indexes that the witness has, too. */
+    boolean hasOtherState(Checkpoints other) {
+        return firstOtherState(other, other) >= 0;
+    }
+
     @Nullable
-    Mismatch firstMismatch(Checkpoints other, Checkpoints witness) {
+    Mismatch firstMismatch(Checkpoints other) {
         long previous = -1;
         long offset = 0;
         for (Map.Entry<Long, Checkpoint> entry : byIndex.entrySet()) {
             Checkpoint ours = entry.getValue();
             Checkpoint theirs = other.byIndex.get(entry.getKey());
-            if (theirs == null || witness != other && !witness.has(ours.index)) {
+            if (theirs == null) {
                 continue;
             } else if (previous >= 0 && ours.answers - theirs.answers != offset) {
                 return new Mismatch(previous + 1, ours.index, Difference.ANSWERS);
-            } else if (ours.state.isPresent() && theirs.state.isPresent() && !ours.state.equals(theirs.state)) {
+            } else if (ours.hasOtherState(theirs)) {
                 return new Mismatch(previous + 1, ours.index, Difference.STATE);
             }
             previous = ours.index;

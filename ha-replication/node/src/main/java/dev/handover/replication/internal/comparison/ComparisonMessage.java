@@ -37,7 +37,7 @@ sealed interface ComparisonMessage {
     long REPORT = -1;
     long RULING = -2;
 
-    /** Number of entries whose rejections one report has, so that it fits into the smallest frame. */
+    /** Number of entries whose rejections one report or record has, so that it fits into the smallest frame. */
     int MAX_ENTRIES = 8192;
 
     /**
@@ -68,9 +68,7 @@ sealed interface ComparisonMessage {
             out.writeLong(process);
             out.writeInt(history);
             out.writeLong(ageNanos);
-            out.writeUTF(release.name());
-            out.writeUTF(release.declared());
-            out.writeUTF(release.accepted());
+            release.write(out);
             out.writeInt(view.wanted());
             out.writeByte(view.rank());
             out.writeLong(restoredIndex);
@@ -95,7 +93,7 @@ sealed interface ComparisonMessage {
                     in.readLong(),
                     in.readInt(),
                     in.readLong(),
-                    new MachineRelease(in.readUTF(), in.readUTF(), in.readUTF()),
+                    MachineRelease.read(in),
                     new WantedVersions.View(in.readInt(), in.readUnsignedByte()),
                     in.readLong(),
                     in.readLong(),

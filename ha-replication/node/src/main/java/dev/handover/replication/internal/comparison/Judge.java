@@ -9,28 +9,30 @@ import dev.handover.replication.internal.comparison.Checkpoints.Mismatch;
 import dev.handover.replication.internal.comparison.ComparisonMessage.Report;
 import dev.handover.replication.internal.comparison.ComparisonMessage.Ruling;
 import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.internal.context.WantedVersions;
 import dev.handover.replication.protocol.RebuildAdvice;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Compares the replicas during one term of this leader, and decides which of them must stop. On the applier thread. */
+/**
+ * Compares the replicas during one term of this leader, as far as the records in the log cannot: states, and the
+ * outcomes of replicas and commands of earlier releases of Handover. It also chooses the replicas that archive
+ * snapshots. On the applier thread.
+ */
 final class Judge {
     private static final Logger LOG = Loggers.of(Judge.class);
 
     /** How long a replica waits for the reports that could show it to be wrong. */
     private static final long REPORTS_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /** How long two releases that differ get to learn which version is wanted. */
-    private static final long COLOURS_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** How long a connected replica still counts after it has left the in-sync set. */
     private static final long ABSENT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -78,33 +80,39 @@ final class Judge {
         Ruling ruling(boolean passes) {
             return new Ruling(report.process(), checkedIndex, passes, dismissal, difference, keepers);
         }
-
-        @Override
-        public String toString() {
-            return "release " + report.release().name() + " on node " + node;
-        }
     }
 
     private final ReplicaContext replica;
     private final Results results;
     private final long barrierIndex;
+    private final long neverRecordedIndex;
+    private final long begunNanos;
     private final Party self;
     private final Map<NodeId, Party> parties = new TreeMap<>();
     private List<NodeId> keepers;
 
     /** @param keepers those of the previous leader, which hold until the followers have reported */
-    Judge(ReplicaContext replica, Results results, Report own, long barrierIndex, List<NodeId> keepers) {
+    Judge(
+            ReplicaContext replica,
+            Results results,
+            Report own,
+            long barrierIndex,
+            long neverRecordedIndex,
+            List<NodeId> keepers) {
+        this.neverRecordedIndex = neverRecordedIndex;
         this.replica = replica;
         this.results = results;
         this.barrierIndex = barrierIndex;
         this.keepers = keepers;
+        begunNanos = now();
         self = new Party(replica.self().node(), own, results.checkpoints());
         parties.put(self.node, self);
     }
 
     /** Compares a follower's results, and sends it the ruling. */
-    void reported(NodeId node, Report report, Report own) {
+    void reported(NodeId node, Report report, Report own, boolean hasPassed) {
         self.report = own;
+        self.hasPassed = hasPassed;
         forgetAbsent();
         Party party = parties.get(node);
         if (party == null
@@ -137,14 +145,22 @@ final class Judge {
         return self.ruling(haveAllReported());
     }
 
-    // ---- two releases
+    /** Returns the followers that have, or do not have, the release of this leader. */
+    Set<NodeId> followers(boolean ofSameRelease) {
+        return parties.values().stream()
+                .filter(party ->
+                        party != self && party.report.release().isSameAs(self.report.release()) == ofSameRelease)
+                .map(party -> party.node)
+                .collect(Collectors.toUnmodifiableSet());
+    }
 
-    /** Returns whether the follower has caught up, and no command was accepted by only one of two releases. */
+    // ---- outcomes
+
+    /** Returns whether the follower has caught up, and has the outcomes of this leader. */
     private boolean compareRejections(Party party) {
         Report report = party.report;
-        boolean compares = !report.release().isSameAs(self.report.release())
-                && report.release().isOfApplication()
-                && self.report.release().isOfApplication();
+        boolean compares =
+                report.release().isOfApplication() && self.report.release().isOfApplication();
         long first = Math.max(report.first(), results.firstRemembered());
         long last = Math.min(compares ? report.last() : report.appliedIndex(), results.index());
         if (compares && first <= last) {
@@ -159,10 +175,10 @@ final class Judge {
             } else if (at >= 0 && !party.isWarnedOf) {
                 party.isWarnedOf = true;
                 LOG.warn(
-                        "{} {}. Both serve their own states, because handover.accept-difference-from is set. Finish"
-                                + " the roll-out, and then remove that setting",
+                        "{} {}. {}",
                         replica.label(),
-                        dispute(party, first + at, !ours.get(at)));
+                        dispute(party, first + at, !ours.get(at)),
+                        MachineRelease.ACCEPTED);
             }
         }
         party.checkedIndex = last;
@@ -170,49 +186,20 @@ final class Judge {
     }
 
     private String dispute(Party follower, long index, boolean leaderAccepts) {
-        return (leaderAccepts ? follower : self) + " rejects the command at index " + index + ", which "
-                + (leaderAccepts ? self : follower) + " accepts";
+        return follower.report.release().dispute(follower.node, leaderAccepts, index, self.report.release(), self.node);
     }
 
+    /**
+     * Stops the follower, because callers get the leader's outcomes. It then has no vote against the leader either.
+     * There is one exception: a leader that has not served yet must not drop a command that an earlier release of
+     * Handover has acknowledged without a record.
+     */
     private void settle(Party follower, long index, boolean leaderAccepts) {
         publish(follower, new Mismatch(index, index, Difference.ANSWERS));
-        if (self.report.view().wanted() != follower.report.view().wanted() && follower.waits(COLOURS_NANOS)) {
-            return;
-        }
-        boolean leaderStays = outranks(follower, leaderAccepts && index > barrierIndex);
-        Party stays = leaderStays ? self : follower;
-        String reason =
-                dispute(follower, index, leaderAccepts) + ". A release must apply old commands as before, and switch"
-                        + " new rules on by a command. Run release "
-                        + stays.report.release().name() + " here, or a corrected one"
-                        + acceptance(stays);
-        if (leaderStays) {
-            follower.dismissal = reason;
-            return;
-        }
-        // The other replicas of this release leave first, so that none of them gets the leadership.
-        for (Party fellow : ofRelease(self)) {
-            if (fellow != self && isInSync(follower.node)) {
-                fellow.dismissal = reason;
-                replica.send(fellow.node, fellow.ruling(false).encode());
-            }
-        }
-        boolean areLeaving = parties.values().stream().anyMatch(one -> !one.dismissal.isEmpty() && isInSync(one.node));
-        if (inSync().count() > 1 && !(areLeaving && follower.waits(REPORTS_NANOS))) {
-            self.dismissal = reason;
-        }
-    }
-
-    /** Returns whether the leader's release counts before that of the follower. */
-    private boolean outranks(Party follower, boolean hasAcknowledged) {
-        WantedVersions.View ours = self.report.view();
-        WantedVersions.View theirs = follower.report.view();
-        // The first colour is wanted without a trial, so it has no rank above instances without colours.
-        boolean haveColours = ours.wanted() != 0 && theirs.wanted() != 0;
-        if (haveColours && (ours.wanted() != theirs.wanted() || ours.rank() != theirs.rank())) {
-            return ours.rank() >= theirs.rank();
-        }
-        return hasAcknowledged || startOfRelease(self) <= startOfRelease(follower);
+        boolean yields = index <= neverRecordedIndex && !self.hasPassed && !leaderAccepts && isInSync(follower.node);
+        MachineRelease stays = (yields ? follower : self).report.release();
+        (yields ? self : follower).dismissal =
+                dispute(follower, index, leaderAccepts) + stays.remedy(replica.group(), index > neverRecordedIndex);
     }
 
     /** Returns when the oldest replica of that release has started, relative to this one. */
@@ -233,7 +220,12 @@ final class Judge {
 
     private void chooseKeepers() {
         inSync().map(parties::get).filter(Objects::nonNull).forEach(party -> party.inSyncNanos = now());
-        if (self.report.release().isOfApplication() && haveAllReported()) {
+        // A keeper that was paused, and has lost the leadership to this replica, has not reported to it yet.
+        boolean awaitsKeeper = now() - begunNanos < ABSENT_NANOS
+                && keepers.stream()
+                        .anyMatch(node -> !parties.containsKey(node)
+                                && replica.node().connected().contains(node));
+        if (self.report.release().isOfApplication() && haveAllReported() && !awaitsKeeper) {
             List<Party> able = parties.values().stream()
                     .filter(party -> party.dismissal.isEmpty() && now() - party.inSyncNanos < ABSENT_NANOS)
                     .toList();
@@ -262,8 +254,8 @@ final class Judge {
             publish(party, mismatch);
         } else if (mismatch != null && release.declared().equals(own.declared()) && release.mustAgreeWith(own)) {
             publish(party, mismatch);
-            party.difference = "the " + (mismatch.what() == Difference.STATE ? "states" : "answers") + " of releases "
-                    + own.name() + " and " + release.name() + " differ in group " + replica.group();
+            party.difference = own.difference(
+                    mismatch.what() == Difference.STATE ? "states" : "answers", release, replica.group());
             self.difference = party.difference;
         }
         outvote(party);
@@ -286,30 +278,33 @@ final class Judge {
                         .anyMatch(point -> point.state().isEmpty()
                                 || fellows.stream()
                                         .anyMatch(other -> other != party && other.checkpoints.has(point.index())));
-        return !isCompared
-                || fellows.stream().anyMatch(other -> party.checkpoints.firstMismatch(other.checkpoints) != null);
+        return !isCompared || fellows.stream().anyMatch(other -> party.checkpoints.hasOtherState(other.checkpoints));
     }
 
-    /** Dismisses a replica that differs from most of its release, if these agree and are at least two. */
+    /**
+     * Dismisses a replica whose state differs from that of most of its release, if these agree and are at least two. A
+     * node that is stopping has no vote, because its state is about to be gone.
+     */
     private void outvote(Party suspect) {
-        List<Party> fellows = ofRelease(suspect);
+        List<Party> fellows = ofRelease(suspect).stream()
+                .filter(other -> other == suspect || !replica.isStopping(other.node))
+                .toList();
         for (Party one : fellows) {
-            Mismatch mismatch = suspect.checkpoints.firstMismatch(one.checkpoints);
-            if (mismatch == null || !suspect.report.release().mustAgreeWith(one.report.release())) {
+            long index = suspect.checkpoints.firstOtherState(one.checkpoints, one.checkpoints);
+            if (index < 0 || !suspect.report.release().mustAgreeWith(one.report.release())) {
                 continue;
             }
             List<Party> agreeing = fellows.stream()
-                    .filter(other -> one.checkpoints.firstMismatch(other.checkpoints) == null
-                            && suspect.checkpoints.firstMismatch(one.checkpoints, other.checkpoints) != null)
+                    .filter(other -> !one.checkpoints.hasOtherState(other.checkpoints)
+                            && suspect.checkpoints.firstOtherState(one.checkpoints, other.checkpoints) >= 0)
                     .toList();
-            boolean winTie = agreeing.stream().allMatch(other -> other.startedNanos - suspect.startedNanos < 0);
             // Copies of one faulty snapshot agree, too. They must not stop the replica that has applied those entries.
             boolean areCopies = agreeing.stream()
                     .allMatch(other -> other.startedNanos - suspect.startedNanos > 0
                             && other.report.restoredIndex() > suspect.report.restoredIndex());
-            boolean isMajority = agreeing.size() >= 2 && 2 * agreeing.size() + (winTie ? 1 : 0) > fellows.size();
+            boolean isMajority = agreeing.size() >= 2 && 2 * agreeing.size() > fellows.size();
             if (isMajority && !areCopies && inSync().anyMatch(node -> !node.equals(suspect.node))) {
-                suspect.dismissal = "replicas differ at index " + mismatch.last() + ": this one contradicts nodes "
+                suspect.dismissal = "replicas differ at index " + index + ": this one contradicts nodes "
                         + agreeing.stream().map(other -> other.node).toList()
                         + ", which agree and run the same release."
                         + " Either its snapshot lacks a part of the state (check snapshot and restore), or apply"
@@ -318,17 +313,10 @@ final class Judge {
                         + (replica.node().options().isDisposable()
                                 ? "replace this instance"
                                 : RebuildAdvice.REPLACE_DIRECTORY)
-                        + acceptance(one);
+                        + one.report.release().acceptance();
                 return;
             }
         }
-    }
-
-    private static String acceptance(Party other) {
-        return ". Only if the other state is the wrong one, start this instance with handover.accept-difference-from="
-                + other.report.release().build()
-                + " (HaNode.Builder.acceptDifferenceFrom). That also changes the past: acknowledged commands that this"
-                + " replica rejects are lost";
     }
 
     private void publish(Party party, Mismatch found) {

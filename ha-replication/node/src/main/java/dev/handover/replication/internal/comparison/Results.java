@@ -79,8 +79,19 @@ public final class Results {
 
     /** Adds a rejection of the present command, without the reason, whose wording may differ between replicas. */
     public void rejected() {
-        digest.addRejection();
-        rejections.set((int) (index - firstRemembered));
+        if (!hasRejected(index)) {
+            digest.addRejection();
+            rejections.set((int) (index - firstRemembered));
+        }
+    }
+
+    boolean hasRejected(long at) {
+        return rejections.get((int) (at - firstRemembered));
+    }
+
+    /** Returns the digest of the answer to the last applied entry. */
+    int lastAnswer() {
+        return Long.hashCode(digest.value());
     }
 
     /** A replay takes few checkpoints, because the application's digest may be expensive. */
@@ -121,7 +132,7 @@ public final class Results {
         return restoredIndex;
     }
 
-    long index() {
+    public long index() {
         return index;
     }
 

@@ -75,6 +75,9 @@ public interface ReplicaContext {
         return node().connected().contains(peer);
     }
 
+    /** Returns whether that node, which may be this one, has announced an orderly stop. */
+    boolean isStopping(NodeId node);
+
     /** Returns the state in a few words, for messages. */
     String situation();
 

@@ -1,9 +1,11 @@
 package dev.handover.replication.internal.context;
 
 import dev.handover.GroupId;
+import dev.handover.NodeId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Connects blue-green with the comparison of releases: which version is wanted, and how others differ. Any thread. */
 public final class WantedVersions {
@@ -17,6 +19,18 @@ public final class WantedVersions {
 
     private final Map<GroupId, View> views = new ConcurrentHashMap<>();
     private final Map<GroupId, String> differences = new ConcurrentHashMap<>();
+
+    private final Map<GroupId, NodeId> lostFollowers = new ConcurrentHashMap<>();
+
+    /** Notes that a replica cannot follow this leader's outcomes, and that no snapshot lets it begin after them. */
+    public void noteLostFollower(GroupId group, NodeId node) {
+        lostFollowers.put(group, node);
+    }
+
+    /** Returns the last such replica since the previous call; null if there is none. */
+    public @Nullable NodeId takeLostFollower(GroupId group) {
+        return lostFollowers.remove(group);
+    }
 
     public void set(GroupId group, View view) {
         views.put(group, view);

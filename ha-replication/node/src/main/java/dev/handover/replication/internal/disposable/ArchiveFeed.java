@@ -6,6 +6,7 @@ import dev.handover.archive.ArchivedState;
 import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.replication.internal.replica.Replica;
+import dev.handover.replication.internal.state.GroupApplier;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message;
@@ -97,13 +98,30 @@ final class ArchiveFeed implements ArchivedState.Target {
         awaitApplied(before);
         replica.post(new Event.Archived(lineage, entries));
         awaitCommit(before + entries.size());
-        // A replica that stops at an entry must not begin to lead: a closed group would no longer continue at once.
         awaitApplied(before + entries.size());
     }
 
-    /** Waits for as long as the application needs, which is long for a large state. */
+    /**
+     * Applies the last commands, which have no record of their outcomes. A replica that stops at an entry must not
+     * begin to lead: a closed group would no longer continue at once.
+     */
+    void applyEnd() throws IOException {
+        GroupApplier state = replica.appliedState();
+        long end = replica.board().commitIndex();
+        awaitApplied(end);
+        if (replica.board().lastIndex() == end) { // otherwise, a record may follow
+            state.later(state.held()::applyEnd);
+            waitUntil(() -> state.appliedIndex() >= end, Environment.FOREVER);
+        }
+    }
+
+    /**
+     * Waits for as long as the application needs, which is long for a large state. Commands whose record has not been
+     * read yet are not awaited.
+     */
     private void awaitApplied(long index) throws IOException {
-        waitUntil(() -> replica.appliedState().appliedIndex() >= index, Environment.FOREVER);
+        GroupApplier state = replica.appliedState();
+        waitUntil(() -> state.appliedIndex() >= index || state.held().awaitedIndex() > index, Environment.FOREVER);
     }
 
     private void awaitCommit(long index) throws IOException {

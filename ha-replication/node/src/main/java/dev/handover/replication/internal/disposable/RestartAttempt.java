@@ -145,6 +145,9 @@ final class RestartAttempt implements Restarter {
             return false;
         }
         if (begins != Begins.NOT_YET && isWanted.getAsBoolean()) {
+            if (replica.appliedState().held().awaitedIndex() != 0) {
+                new ArchiveFeed(replica, known.lineage(), isWanted).applyEnd();
+            }
             begin(seen, known, archived, since, inherited == null ? null : inherited.mark());
         }
         return true;

@@ -110,6 +110,13 @@ final class ArchivedReplica implements ArchiveSource, UploadProgress.Receiver {
     }
 
     @Override
+    public long startingSnapshot() {
+        return state.comparison().mark() != 0 && state.hasTrustedState()
+                ? state.snapshots().neededIndex()
+                : 0;
+    }
+
+    @Override
     public List<NodeId> keepers() {
         return state.comparison().keepers();
     }

@@ -2,6 +2,7 @@ package dev.handover.replication.internal.replica;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.Role;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.internal.context.RecoverAdvice;
 import dev.handover.replication.internal.context.ReplicaContext;
@@ -186,6 +187,9 @@ public final class EffectExecutor {
     }
 
     private void statusChanged(Effect.StatusChanged changed) {
+        if (board.standing().fault() != null && changed.role() != Role.FAULTED) {
+            return; // the core has ended a dismissed replica in order, and reports its last role afterwards
+        }
         board.indexes(core.lastIndex(), core.commitIndex());
         Standing before = news.show(changed);
         term.changed(changed.role(), changed.epoch());

@@ -45,6 +45,7 @@ import dev.handover.replication.storage.LogStore;
 import dev.handover.replication.transport.Envelope;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -129,6 +130,7 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
         storeClient = new ConfigurationStoreClient(this, new StoreFeedback(node, this), node.configurationStore());
         logWrites = new LogWrites(this, store);
         applied = new GroupApplier(this, new ApplierFeedback(this, steps), stateMachine);
+        steps.step(new Event.RecordsOutcomes(applied.comparison().mark(), Set.of()));
         snapshots = new SnapshotExchange(this, core, applied.restores());
         calls = new ReplicaCalls(node, this, core, steps, applied);
         refusals = new Refusals(this, storeClient);
@@ -312,6 +314,11 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
     @Override
     public SnapshotBoard snapshotBoard() {
         return board.snapshots();
+    }
+
+    @Override
+    public boolean isStopping(NodeId peer) {
+        return news.departures().isStopping(peer);
     }
 
     @Override

@@ -56,6 +56,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
     private final ReplicaStatus core;
     private final CoreSteps steps;
     private final EffectExecutor effects;
+    private final RecordFlow records;
     private final StopSequence stopping;
     private final ReplicaShutdown shutdown;
     // Parts of the replica that most events need.
@@ -113,6 +114,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
         leasedCopy = requests.reads().newLeasedCopy(applied);
         snapshots = replica.snapshots();
         board = replica.board();
+        records = new RecordFlow(replica, core, steps);
         effects = new EffectExecutor(
                 replica,
                 core,
@@ -395,7 +397,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
             if (!core.rests()) {
                 touch();
             }
-        } else if (!shutdown.ended) {
+        } else if (!shutdown.ended && !records.takes(event)) {
             if (event instanceof Event.PrepareStop || event instanceof Event.Stop) {
                 stops(node.self());
             }
@@ -549,6 +551,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
     /** Returns whether no caller on this node waits for the event loop. */
     private boolean isQuiet() {
         return replica.site() == null // the link needs ticks
+                && applied.held().awaitedIndex() == 0
                 && calls.isEmpty()
                 && board.isEmpty()
                 && !stopping.isUnderWay();
@@ -588,6 +591,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
             }
             if (!shutdown.ended) {
                 requests.settled(settledIndex());
+                records.flushed(effects);
             }
             if (leasedCopy != null) {
                 leasedCopy.publish(shutdown.ended ? null : core.lease());

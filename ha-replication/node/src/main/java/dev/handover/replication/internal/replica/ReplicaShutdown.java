@@ -6,6 +6,8 @@ import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.status.StatusListeners;
 import dev.handover.replication.internal.threads.FatalErrorReport;
+import dev.handover.replication.protocol.Event;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -108,6 +110,7 @@ public final class ReplicaShutdown {
     void dismiss(String why) {
         if (!ended) {
             dismissal = why;
+            replica.step(new Event.RecordsOutcomes(0, Set.of())); // O2: no further record can be expected
             reason = new ReplicaFaultedException(replica.label() + " has stopped itself: " + why);
             stopping.begin();
             replica.touch();

@@ -160,6 +160,9 @@ public final class Requests {
             if (!LightApply.post(replica.node(), task)) {
                 replica.node().applier().run(task);
             }
+        } else if (effect instanceof Effect.Accepted record && isRecord(record.proposals())
+                || effect instanceof Effect.Rejected late && isRecord(late.proposals())) {
+            return true; // no caller waits for it, and the next leader records what is missing
         } else if (effect instanceof Effect.Accepted accepted) {
             pendingAnswers.accepted(accepted.proposals(), accepted.firstIndex(), accepted.epoch());
             int count = accepted.proposals().size();
@@ -182,6 +185,10 @@ public final class Requests {
             return false;
         }
         return true;
+    }
+
+    private static boolean isRecord(List<? extends Proposed> proposals) {
+        return proposals.get(0).sessionId() == LogEntry.OUTCOMES_SESSION;
     }
 
     /**

@@ -16,6 +16,7 @@ import dev.handover.replication.internal.calls.MarkedAnswer;
 import dev.handover.replication.internal.calls.Origin;
 import dev.handover.replication.internal.calls.Submission;
 import dev.handover.replication.internal.comparison.AnswerComparison;
+import dev.handover.replication.internal.comparison.Outcomes;
 import dev.handover.replication.internal.context.AnswerObserver;
 import dev.handover.replication.internal.context.ReadRequest;
 import dev.handover.replication.internal.context.ReplicaContext;
@@ -39,6 +40,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,7 +49,7 @@ import org.slf4j.Logger;
  * Applies committed entries to the state machine and the sessions of a group, and answers them. Everything runs on
  * the applier thread, except for the methods that say otherwise.
  */
-public final class GroupApplier implements AnswerComparison.Owner {
+public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.Owner {
     /** The replica whose state this is. */
     public interface Owner extends LocalReads.Owner {
         /**
@@ -92,7 +94,7 @@ public final class GroupApplier implements AnswerComparison.Owner {
         public void run() {
             try {
                 if (entries != null) {
-                    applier.apply(entries, waiting);
+                    applier.committed(entries, waiting);
                 } else {
                     applier.roles.leadership(leadsSince);
                 }
@@ -107,6 +109,8 @@ public final class GroupApplier implements AnswerComparison.Owner {
 
     private static final Logger LOG = Loggers.of(GroupApplier.class);
     private static final byte[] NOTHING = {};
+    private static final byte[] LEFT_OUT = MarkedAnswer.of(new CommandRejectedException(
+            "the command was rejected by an earlier leader, whose reason is not known here"));
 
     private final ReplicaContext replica;
     private final Owner owner;
@@ -120,6 +124,8 @@ public final class GroupApplier implements AnswerComparison.Owner {
     private final PendingRestores restores;
     private final LocalReads localReads;
     private final AnswerComparison comparison;
+    private final Outcomes outcomes;
+    private final HeldEntries held;
     private final GroupOutbox outbox;
     private final RoleCallbacks roles;
     private final String release;
@@ -154,12 +160,14 @@ public final class GroupApplier implements AnswerComparison.Owner {
         isOwn = stateMachine instanceof HostedStateMachine;
         outbox = new GroupOutbox(replica.label(), stateMachine, replica.node()::wallClockMillis);
         snapshots = new SnapshotTaker(replica, stateMachine, this);
-        restoring = new SnapshotRestorer(replica, stateMachine, outbox);
         restores = new PendingRestores(replica.node().applier());
         localReads = new LocalReads(replica, owner, this);
         StateMachine inner = stateMachine.unwrap();
         boolean ofApplication = !(inner instanceof HostedStateMachine || inner instanceof NoStateMachine);
         comparison = new AnswerComparison(replica, stateMachine, ofApplication, this);
+        outcomes = comparison.outcomes();
+        held = new HeldEntries(this, comparison);
+        restoring = new SnapshotRestorer(replica, stateMachine, outbox, outcomes.ahead());
         skipper = new EntrySkipper(replica);
         roles = new RoleCallbacks(this, stateMachine, outbox);
         release = stateMachine.implementationVersion();
@@ -183,6 +191,31 @@ public final class GroupApplier implements AnswerComparison.Owner {
         return comparison;
     }
 
+    public HeldEntries held() {
+        return held;
+    }
+
+    /** Runs a task that may apply entries on the applier. Any thread. */
+    public void later(Runnable task) {
+        replica.node().applier().run(() -> {
+            try {
+                task.run();
+            } catch (RuntimeException | Error e) {
+                defect(e);
+            }
+        });
+    }
+
+    @Override
+    public void releaseHeld() {
+        later(held::release);
+    }
+
+    @Override
+    public void takeSnapshot() {
+        snapshots.ask(new CompletableFuture<>()); // a failure is logged and published
+    }
+
     public LocalReads localReads() {
         return localReads;
     }
@@ -198,7 +231,7 @@ public final class GroupApplier implements AnswerComparison.Owner {
 
     /** Returns a copy of the sessions, for a snapshot. */
     List<Sessions.Kept> sessionsNow() {
-        return sessions.kept();
+        return SessionsCodec.withMark(sessions.kept(), outcomes.termMark());
     }
 
     boolean hasFailed() {
@@ -211,6 +244,7 @@ public final class GroupApplier implements AnswerComparison.Owner {
         SnapshotPosition newest = recovered.snapshot();
         if (!newest.isNone()) {
             restoreOrFail(() -> restoring.atStart(newest, this::begin, this::applyAgain), newest);
+            outcomes.readAgain(); // the log after the snapshot may not be committed
         }
         if (recovered.lastIndex() > newest.index()) {
             catchingUp = new SnapshotRestorer.Progress(
@@ -229,11 +263,24 @@ public final class GroupApplier implements AnswerComparison.Owner {
         return restores;
     }
 
+    /** O4: replaces a state that contradicts the log by a received snapshot, if that includes all it has applied. */
+    public void installIfWrong(SnapshotPosition received) {
+        if (isWrong() && received.index() >= comparison.results().index()) {
+            install(received);
+        }
+    }
+
+    /** Returns whether the state contradicts the log, and waits for a snapshot. */
+    private boolean isWrong() {
+        return outcomes.difference() != null && stopped == null;
+    }
+
     /** Replaces the state by a snapshot that was received from the leader. */
     public void install(SnapshotPosition installed) {
-        if (failed || stopped != null) {
+        if (hasEnded() && !isWrong() || installed.index() <= appliedIndex) {
             return;
         }
+        failed = false;
         restoreOrFail(
                 () -> {
                     SnapshotInfo info = restoring.find(installed);
@@ -247,6 +294,8 @@ public final class GroupApplier implements AnswerComparison.Owner {
         if (!failed) {
             owner.applied(installed.index(), 0, new Answers(List.of(), List.of()));
             answerReads();
+            held.readAgain();
+            releaseHeld();
         }
     }
 
@@ -275,6 +324,7 @@ public final class GroupApplier implements AnswerComparison.Owner {
     private void begin(Sessions restored, SnapshotPosition at) {
         sessions = restored;
         comparison.results().restored(at.index());
+        outcomes.restored(at.index(), SessionsCodec.markOf(restored));
         position = at;
         appliedIndex = at.index();
         snapshots.restored(at.index());
@@ -301,11 +351,14 @@ public final class GroupApplier implements AnswerComparison.Owner {
 
     private byte @Nullable [] take(LogEntry entry) {
         comparison.results().before(entry);
+        byte[] result;
         if (skipper.isSkipped(entry)) {
-            return skipper.skip(entry, sessions);
+            result = skipper.skip(entry, sessions);
+        } else {
+            result = sessions.apply(entry, apply);
+            outbox.applied(entry);
         }
-        byte[] result = sessions.apply(entry, apply);
-        outbox.applied(entry);
+        outcomes.applied(entry);
         return result;
     }
 
@@ -336,6 +389,7 @@ public final class GroupApplier implements AnswerComparison.Owner {
     }
 
     /** Returns the index up to which everything is applied. Any thread. */
+    @Override
     public long appliedIndex() {
         return appliedIndex;
     }
@@ -345,11 +399,19 @@ public final class GroupApplier implements AnswerComparison.Owner {
         return index <= readableIndex;
     }
 
-    /** Applies committed entries and answers the callers that wait for them. */
-    void apply(List<LogEntry> entries, @Nullable Origin @Nullable [] waiting) {
-        if (failed || stopped != null) {
+    private void committed(List<LogEntry> entries, @Nullable Origin @Nullable [] waiting) {
+        if (hasEnded() && !isWrong()) {
             return;
+        } else if (comparison.mark() == 0) {
+            apply(entries, waiting, 0, entries.size());
+        } else {
+            held.add(entries, waiting);
         }
+    }
+
+    /** Applies committed entries and answers the callers that wait for them. */
+    @Override
+    public void apply(List<LogEntry> entries, @Nullable Origin @Nullable [] waiting, int from, int to) {
         if (replica.environment() != Environment.SYSTEM) { // a simulation may run each batch on another thread
             OutboxState.appliesHere(replica.node().applier().thread());
         }
@@ -359,7 +421,7 @@ public final class GroupApplier implements AnswerComparison.Owner {
         Map<NodeId, List<Reply>> replies = new LinkedHashMap<>();
         LogEntry last = null;
         long bytes = 0;
-        for (int i = 0; i < entries.size(); i++) {
+        for (int i = from; i < to; i++) {
             LogEntry entry = entries.get(i);
             owner.appliesNow(entry.index());
             byte @Nullable [] result;
@@ -411,12 +473,17 @@ public final class GroupApplier implements AnswerComparison.Owner {
             logProgress(appliedIndex);
             snapshots.applied(bytes);
             comparison.applied();
+        } else if (isWrong()) {
+            comparison.differs();
         }
     }
 
-    /** Stops applying, because the state machine threw an exception on this entry. */
+    /** Stops applying, because the state machine threw an exception on this entry, or has contradicted a record. */
     private void failOn(LogEntry entry, Throwable e) {
         failed = true;
+        if (isWrong()) {
+            return;
+        }
         failedOn = new SnapshotPosition(entry.index(), entry.epoch(), entry.timestamp());
         String skip = "ha-admin log skip --group " + replica.group() + " --index " + entry.index() + " "
                 + replica.node().toolOptions();
@@ -531,7 +598,10 @@ public final class GroupApplier implements AnswerComparison.Owner {
      * Applies a command to the state machine. A rejection is returned as an answer; all other exceptions are thrown.
      */
     private byte[] apply(LogEntry entry) {
-
+        if (outcomes.isRejected(entry.index())) { // O3: its session keeps this answer, so a repetition is not applied
+            observe(entry, null);
+            return LEFT_OUT;
+        }
         outbox.applies(entry);
         byte[] result;
         try {
@@ -610,6 +680,11 @@ public final class GroupApplier implements AnswerComparison.Owner {
     }
 
     @Override
+    public boolean hasStopped() {
+        return stopped != null;
+    }
+
+    @Override
     public void dismiss(String reason) {
         isDismissed = true;
         owner.dismissed(reason);
@@ -680,7 +755,7 @@ public final class GroupApplier implements AnswerComparison.Owner {
         readableIndex = -1;
         outbox.end();
         snapshots.stop();
-        comparison.releaseSnapshot();
+        comparison.releaseSnapshot(true);
         reads.fail(reason);
         localReads.stop(reason);
     }

@@ -1,5 +1,6 @@
 package dev.handover.replication.internal.state;
 
+import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Sessions;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -21,11 +22,29 @@ import java.util.TreeMap;
  * A result is a {@code MarkedAnswer}. Session 0, which never expires and has no commands, lists skipped entries, with
  * the index as sequence and the epoch as an i64 in the bytes. Releases that do not know skipped entries keep this
  * session unchanged.
+ *
+ * <p>Session 2^63 - 3 has, as "answered below", the mark of the last barrier if that is not 0. It has expired, so every
+ * release drops it with the next entry, and never writes an outdated one.
  */
 public final class SessionsCodec {
     private static final int FORMAT = 1;
+    private static final long MARK_SESSION = LogEntry.OUTCOMES_SESSION - 1;
 
     private SessionsCodec() {}
+
+    static List<Sessions.Kept> withMark(List<Sessions.Kept> sessions, long mark) {
+        if (mark != 0 && sessions.stream().noneMatch(session -> session.id() == MARK_SESSION)) {
+            sessions.add(new Sessions.Kept(MARK_SESSION, 1, Long.MIN_VALUE, mark, new TreeMap<>()));
+        }
+        return sessions;
+    }
+
+    static long markOf(Sessions restored) {
+        return restored.kept().stream()
+                .filter(session -> session.id() == MARK_SESSION)
+                .mapToLong(Sessions.Kept::answeredBelow)
+                .sum();
+    }
 
     public static void write(List<Sessions.Kept> sessions, DataOutput out) throws IOException {
         out.writeByte(FORMAT);

@@ -4,6 +4,7 @@ import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.calls.Applier;
+import dev.handover.replication.internal.comparison.RecordsAhead;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Sessions;
@@ -70,7 +71,10 @@ public final class SnapshotRestorer {
     private final StateMachine machine;
     private final GroupOutbox outbox;
 
-    SnapshotRestorer(ReplicaContext replica, StateMachine machine, GroupOutbox outbox) {
+    private final RecordsAhead ahead;
+
+    SnapshotRestorer(ReplicaContext replica, StateMachine machine, GroupOutbox outbox, RecordsAhead ahead) {
+        this.ahead = ahead;
         this.replica = replica;
         this.machine = machine;
         this.outbox = outbox;
@@ -161,8 +165,13 @@ public final class SnapshotRestorer {
         try {
             while (next <= upTo) {
                 List<LogEntry> entries = store.read(next, upTo, READ_BYTES);
-                entries.forEach(replay);
                 next += entries.size();
+                ahead.read(entries);
+                long last = store.recovered().lastIndex();
+                while (ahead.decidedIndex() < next - 1 && ahead.readIndex() < last) { // O3: also beyond the snapshot
+                    ahead.read(store.read(ahead.readIndex() + 1, last, READ_BYTES));
+                }
+                entries.forEach(replay);
                 applier.restoreAdvanced();
                 progress.at(next - 1);
             }

@@ -59,6 +59,7 @@ public final class SnapshotTaker {
     private boolean none;
 
     private volatile boolean stopped;
+    private volatile long neededIndex;
 
     SnapshotTaker(ReplicaContext replica, StateMachine machine, GroupApplier applied) {
         this.replica = replica;
@@ -89,8 +90,17 @@ public final class SnapshotTaker {
             writing.overtaken = true;
         }
         newestIndex = Math.max(newestIndex, index);
+        neededIndex = index;
         bytesSince = 0;
         begunNanos = replica.environment().nanoTime();
+    }
+
+    /**
+     * O8: returns the last snapshot that this replica has begun with, or that a caller has requested. Its build may not
+     * be able to replay the commands before it. Any thread.
+     */
+    public long neededIndex() {
+        return neededIndex;
     }
 
     boolean hasAskers() {
@@ -143,6 +153,7 @@ public final class SnapshotTaker {
         } else if (none) {
             asker.completeExceptionally(unsupported());
         } else if (running == null && newestIndex == applied.appliedIndex() && newestIndex > 0) {
+            neededIndex = newestIndex;
             asker.complete(newestIndex);
         } else {
             waiting.add(asker);
@@ -197,6 +208,7 @@ public final class SnapshotTaker {
             replica.snapshotBoard()
                     .complete(info, Duration.ofNanos(replica.environment().nanoTime() - writing.begunNanos));
             publishStep(SnapshotStep.TAKEN, info.position().index(), info.bytes(), "");
+            neededIndex = writing.askers.isEmpty() ? neededIndex : newestIndex;
             writing.askers.forEach(asker -> asker.complete(info.position().index()));
         } else if (failure != null) {
             failed(writing.position, writing.askers, failure);

@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -35,7 +35,7 @@ public final class Departures {
     private final Map<NodeId, Long> left = new LinkedHashMap<>();
 
     /** The nodes that have announced an orderly stop, and whether each is a voter. */
-    private final Map<NodeId, Boolean> stopping = new TreeMap<>();
+    private final Map<NodeId, Boolean> stopping = new ConcurrentSkipListMap<>();
 
     /** The in-sync nodes that were seen to run. The others had stopped before this replica began. */
     private final Set<NodeId> met = new HashSet<>();
@@ -58,7 +58,7 @@ public final class Departures {
         stopping.remove(node);
     }
 
-    /** Returns whether the node has announced an orderly stop. */
+    /** Returns whether the node has announced an orderly stop. Any thread. */
     public boolean isStopping(NodeId node) {
         return stopping.containsKey(node);
     }

@@ -5,6 +5,7 @@ import dev.handover.ReplicaId;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.state.PendingRestores;
 import dev.handover.replication.internal.threads.SnapshotThread;
+import dev.handover.replication.internal.values.SnapshotRequest;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.ReplicaStatus;
 
@@ -13,11 +14,13 @@ import dev.handover.replication.protocol.ReplicaStatus;
  * SnapshotTransfer}, which has its own thread. On the event loop.
  */
 public final class SnapshotExchange {
+    private final ReplicaContext replica;
     private final SnapshotThread thread;
     private final ReplicaStatus core;
     private final SnapshotTransfer transfer;
 
     public SnapshotExchange(ReplicaContext replica, ReplicaStatus core, PendingRestores restores) {
+        this.replica = replica;
         this.core = core;
         thread = replica.node().transferThread();
         transfer = new SnapshotTransfer(replica, restores);
@@ -56,7 +59,14 @@ public final class SnapshotExchange {
     }
 
     public void answered(ReplicaId from, Message.SnapshotAck ack) {
-        thread.run(() -> transfer.answered(from, ack));
+        long epoch = core.epoch();
+        if (!SnapshotRequest.is(ack)) {
+            thread.run(() -> transfer.answered(from, ack));
+        } else if (core.role().leads() && replica.snapshotBoard().status().index() >= ack.position()) {
+            thread.run(() -> transfer.sendOnce(from, ack.position(), epoch));
+        } else if (core.role().leads()) {
+            replica.node().wantedVersions().noteLostFollower(replica.group(), from.node());
+        }
     }
 
     /** A class and no lambda, because a failover begins here. */

@@ -103,6 +103,13 @@ public final class SnapshotTransfer {
         }
     }
 
+    /** Sends a snapshot that a replica has requested, unless it is getting one. */
+    void sendOnce(ReplicaId to, long atLeast, long epoch) {
+        if (!sending.containsKey(to)) {
+            send(to, atLeast, epoch);
+        }
+    }
+
     private SnapshotBoard board() {
         return replica.snapshotBoard();
     }

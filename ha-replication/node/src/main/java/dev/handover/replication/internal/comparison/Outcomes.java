@@ -1,0 +1,220 @@
+package dev.handover.replication.internal.comparison;
+
+import dev.handover.ReplicaFaultedException;
+import dev.handover.event.HaEvent;
+import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.context.ReplicaContext;
+import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.LogEntry;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Checks this replica's outcomes against the records in the log (O4), and writes the records while it leads (O1). On
+ * the applier thread, except where noted.
+ */
+public final class Outcomes {
+    private static final Logger LOG = Loggers.of(Outcomes.class);
+    private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private final ReplicaContext replica;
+    private final Results results;
+    private final MachineRelease release;
+    private final RecordsAhead ahead = new RecordsAhead();
+
+    /** The mark of the last applied barrier; 0 if that leader records nothing. */
+    private long termMark;
+
+    /** No command up to here still waits for its record. */
+    private long checkedIndex;
+
+    private long lastCommandIndex;
+    private long neverRecordedIndex;
+    private long proposedIndex;
+
+    /** The digest of the answer of each entry after {@link #checkedIndex}. */
+    private int[] answers = new int[16];
+
+    private long reportedNanos;
+    private boolean hasWarned;
+    private boolean hasChangedThePast;
+    private volatile @Nullable String difference;
+
+    Outcomes(ReplicaContext replica, Results results, MachineRelease release) {
+        this.replica = replica;
+        this.results = results;
+        this.release = release;
+        reportedNanos = replica.environment().nanoTime() - REPEAT_NANOS;
+    }
+
+    public RecordsAhead ahead() {
+        return ahead;
+    }
+
+    /** Returns the mark of the leader of the last applied entry, which a snapshot keeps. */
+    public long termMark() {
+        return termMark;
+    }
+
+    /** Continues after a snapshot, which contains only what was checked (O6). */
+    public void restored(long index, long mark) {
+        termMark = release.isOfApplication() ? mark : 0;
+        checkedIndex = index;
+        difference = null;
+        readAgain();
+    }
+
+    /** Forgets what was read beyond the last applied entry. */
+    public void readAgain() {
+        ahead.restart(results.index(), termMark);
+    }
+
+    /** O3: returns whether the command is recorded as rejected, so that the state machine must not get it. */
+    public boolean isRejected(long index) {
+        OutcomeRecord record = ahead.of(index);
+        return record != null && record.rejects(index);
+    }
+
+    /**
+     * Called after each entry.
+     *
+     * @throws ReplicaFaultedException if the state contradicts a record
+     */
+    public void applied(LogEntry entry) {
+        long index = entry.index();
+        if (entry.kind() == LogEntry.Kind.BARRIER && release.isOfApplication()) {
+            termMark = entry.sequence();
+            proposedIndex = 0;
+        }
+        if (termMark == 0) {
+            neverRecordedIndex = index;
+            checkedIndex = index;
+            return;
+        }
+        int at = (int) (index - checkedIndex - 1);
+        if (at == answers.length) {
+            answers = Arrays.copyOf(answers, 2 * at);
+        }
+        OutcomeRecord known = ahead.of(index);
+        if (known != null && known.rejects(index)) {
+            results.rejected();
+        } else if (known != null && results.hasRejected(index)) {
+            differs(known, index);
+        }
+        answers[at] = entry.isCommand() ? results.lastAnswer() : 0;
+        if (entry.isCommand()) {
+            lastCommandIndex = index;
+        } else if (entry.isOutcomeRecord()) {
+            check(OutcomeRecord.of(entry));
+        }
+        if (lastCommandIndex <= checkedIndex) {
+            checkedIndex = index;
+        }
+    }
+
+    private void check(OutcomeRecord record) {
+        long first = Math.max(record.first(), checkedIndex + 1);
+        if (first > record.last()) {
+            return;
+        }
+        BitSet disputed = results.rejections(first, record.last());
+        disputed.xor(record.rejections().get((int) (first - record.first()), ComparisonMessage.MAX_ENTRIES));
+        if (!disputed.isEmpty()) {
+            differs(record, first + disputed.nextSetBit(0));
+        } else if (record.first() > results.restoredIndex() && sum(first, record.last()) != record.answers()) {
+            answersDiffer(record);
+        }
+        int done = (int) (record.last() - checkedIndex);
+        System.arraycopy(answers, done, answers, 0, (int) (results.index() - record.last()));
+        checkedIndex = record.last();
+    }
+
+    private int sum(long first, long last) {
+        int sum = 0;
+        for (int at = (int) (first - checkedIndex - 1); at < last - checkedIndex; at++) {
+            sum += answers[at];
+        }
+        return sum;
+    }
+
+    private void differs(OutcomeRecord record, long index) {
+        String dispute = release.dispute(
+                replica.self().node(), results.hasRejected(index), index, record.release(), record.leader());
+        if (release.mustAgreeWith(record.release())) {
+            report(record, index, index);
+            difference = dispute + record.release().remedy(replica.group(), true);
+            throw new ReplicaFaultedException(difference);
+        }
+        hasChangedThePast |= release.accepts(record.release());
+        if (!hasWarned) {
+            hasWarned = true;
+            LOG.warn("{} {}. {}", replica.label(), dispute, MachineRelease.ACCEPTED);
+        }
+    }
+
+    /** Equal results can have different bytes, so other answers stop no replica. */
+    private void answersDiffer(OutcomeRecord record) {
+        MachineRelease other = record.release();
+        if (release.declared().equals(other.declared()) && release.mustAgreeWith(other)) {
+            report(record, record.first(), record.last());
+            if (!release.isSameAs(other)) {
+                replica.node()
+                        .wantedVersions()
+                        .noteDifference(replica.group(), other.difference("answers", release, replica.group()));
+            }
+        }
+    }
+
+    private void report(OutcomeRecord record, long first, long last) {
+        if (replica.environment().nanoTime() - reportedNanos >= REPEAT_NANOS) {
+            reportedNanos = replica.environment().nanoTime();
+            replica.publish(new HaEvent.ReplicasDiffer(
+                    replica.environment().now(),
+                    replica.self().node(),
+                    replica.group(),
+                    first,
+                    last,
+                    record.leader(),
+                    HaEvent.Difference.ANSWERS));
+        }
+    }
+
+    /** O1: records the commands that no record has yet. Call it only on a leader that has applied its barrier. */
+    void record(long term) {
+        while (lastCommandIndex > Math.max(proposedIndex, checkedIndex)) {
+            long first = Math.max(proposedIndex, checkedIndex) + 1;
+            long last = Math.min(lastCommandIndex, first + ComparisonMessage.MAX_ENTRIES - 1);
+            OutcomeRecord record = new OutcomeRecord(
+                    first, last, sum(first, last), replica.self().node(), release, results.rejections(first, last));
+            replica.post(new Event.Propose(List.of(record.propose(term))));
+            proposedIndex = last;
+        }
+    }
+
+    long checkedIndex() {
+        return checkedIndex;
+    }
+
+    /** Returns the last applied entry of a leader that recorded nothing; 0 if there is none. */
+    long neverRecordedIndex() {
+        return neverRecordedIndex;
+    }
+
+    /** Returns how the state contradicts a record, with the remedy; null if it does not. Any thread. */
+    public @Nullable String difference() {
+        return difference;
+    }
+
+    /** Returns whether an operator has let the state contradict a record, and no snapshot was requested since. */
+    boolean hasChangedThePast() {
+        return hasChangedThePast;
+    }
+
+    void snapshotRequested() {
+        hasChangedThePast = false;
+    }
+}
