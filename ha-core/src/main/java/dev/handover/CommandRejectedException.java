@@ -5,6 +5,9 @@ package dev.handover;
  * rejection as the command's answer, and the caller gets this exception with the same message, on any node. The same
  * command will most likely be rejected again: correct what the message names.
  *
+ * <p>The log records the rejection, and a replica that replays the command does not pass it to the state machine. If a
+ * caller repeats it after a failover, the new leader may therefore give a general message.
+ *
  * <p>A command that a running release of the application cannot read is rejected before it enters the log.
  *
  * <p>It has no stack trace, because a rejection is an ordinary answer and can be frequent.

@@ -77,6 +77,8 @@ final class Bank implements AutoCloseable {
     final class Account implements StateMachine {
         private final Set<Trait> traits;
         private final boolean order = random.nextBoolean();
+        private final long noise = random.nextLong();
+        long blocksNanos;
         long total;
         BitSet booked = new BitSet();
         private boolean isLimited;
@@ -87,6 +89,9 @@ final class Bank implements AutoCloseable {
 
         @Override
         public byte[] apply(Command command) {
+            if (blocksNanos > 0) {
+                simulator.sleep(Duration.ofNanos(blocksNanos));
+            }
             int amount = command.payload()[0];
             int limit = traits.contains(Trait.LOW_LIMIT)
                     ? SMALL
@@ -109,7 +114,8 @@ final class Bank implements AutoCloseable {
 
         @Override
         public OptionalLong stateDigest() {
-            return traits.contains(Trait.NO_DIGEST) ? OptionalLong.empty() : OptionalLong.of(total);
+            long digest = traits.contains(Trait.RANDOM) ? total + noise : total;
+            return traits.contains(Trait.NO_DIGEST) ? OptionalLong.empty() : OptionalLong.of(digest);
         }
 
         @Override

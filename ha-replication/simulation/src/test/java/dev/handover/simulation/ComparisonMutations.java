@@ -6,24 +6,44 @@ import java.util.List;
 final class ComparisonMutations {
     private static final String JUDGE = "comparison/Judge";
 
+    private static final String OUTCOMES = "comparison/Outcomes";
+    private static final String COMPARISON = "AnswerComparison";
+    private static final String TRANSFER = "protocol/Transfer";
+
     static final List<NodeMutation> ALL = List.of(
-            of("rejections-are-ignored", JUDGE, "disputed.nextSetBit(0)", "-1"),
-            of("ready-before-the-check", "AnswerComparison", "hasPassed = !ofApplication", "hasPassed = true"),
-            of("snapshot-before-the-check", "AnswerComparison", "|| !isOnTrial() ||", "|| true ||"),
-            of("wanted-version-is-ignored", JUDGE, "if (haveColours &&", "if (false &&"),
-            of("first-colour-outranks-all", JUDGE, "if (haveColours &&", "if ("),
-            of("colours-are-not-awaited", JUDGE, "follower.waits(COLOURS_NANOS)", "false"),
-            of("acknowledged-command-is-lost", JUDGE, "leaderAccepts && index > barrierIndex", "false"),
-            of("acceptance-is-ignored", "MachineRelease", "&& !other.accepted.equals(build())", ""),
+            life("o1-records-come-late", COMPARISON, "record(); // not if", "// not if"),
+            life("o2-transfer-without-record", TRANSFER, "if (hasLastRecord(leading, best))", "if (true)"),
+            life("o2-stop-without-record", "LeaderRole", "&& !lacksRecord())", ")"),
+            life("o3-rejected-is-applied", OUTCOMES, "return record != null && record.rejects(index);", "return false;"),
+            life("o3-other-build-applies-at-once", COMPARISON, "&& ahead.leaderMark() == mark", ""),
+            life("o3-log-is-not-read-ahead", "RecordFlow", "core.isApplierFull()", "false"),
+            life("o4-difference-is-ignored", OUTCOMES, "if (release.mustAgreeWith(record.release()))", "if (false)"),
+            life("o4-snapshot-is-not-taken", "GroupApplier", "if (isWrong() && received", "if (false && received"),
+            life("o5-ready-before-the-check", COMPARISON, "hasPassed = !ofApplication", "hasPassed = true"),
+            life("o8-start-is-not-archived", "Repair", "source.startingSnapshot()", "0"),
+            of("o1-mark-is-not-kept", "GroupApplier", "SessionsCodec.markOf(restored)", "0"),
+            of("o3-replay-ends-at-the-snapshot", "SnapshotRestorer", "ahead.readIndex() < last", "false"),
+            of("o6-snapshot-before-the-check", COMPARISON, "outcomes.checkedIndex() >= index", "true"),
+            of("o7-build-is-not-preferred", TRANSFER, "Boolean.compare(hasSameBuild(one), hasSameBuild(other))", "0"),
+            of("o8-accepted-difference-is-replayed", COMPARISON, "owner.takeSnapshot();", ""),
+            of("replay-ignores-answers", OUTCOMES, "answersDiffer(record);", ""),
+            of("switch-commits-without-blue", "bluegreen/Participant", "unfollowed.isEmpty()", "true"),
+            of("green-takes-no-snapshot", "bluegreen/Participant", "unused = log.snapshot()", "unused = null"),
+            of("acceptance-is-ignored", "MachineRelease", "&& !accepts(other)", ""),
             of("declaration-is-ignored", JUDGE, "&& release.declared().equals(own.declared())", ""),
             of("leader-is-never-outvoted", JUDGE, "outvote(self);", ""),
-            of("one-outvotes-one", JUDGE, "agreeing.size() >= 2 &&", ""),
-            of("witnesses-need-not-agree", JUDGE, "one.checkpoints.firstMismatch(other.checkpoints) == null &&", ""),
+            of("stopping-nodes-vote", JUDGE, "!replica.isStopping(other.node)", "true"),
+            of("witnesses-need-not-agree", JUDGE, "!one.checkpoints.hasOtherState(other.checkpoints) &&", ""),
             of("copies-outvote-the-original", JUDGE, "&& !areCopies", ""),
             of("trial-uploads-first", "GroupArchiver", "source.keepers()", "List.of()"),
-            of("trial-archives-snapshots", "Repair", "source.hasTrustedState()", "true"));
+            of("paused-keeper-is-forgotten", JUDGE, "&& !awaitsKeeper", ""),
+            of("trial-archives-snapshots", "ArchivedReplica", "return state.hasTrustedState();", "return true;"));
 
     private ComparisonMutations() {}
+
+    private static NodeMutation life(String name, String file, String before, String after) {
+        return NodeMutation.of("compare-" + name, ServiceLife.class, file, before, after);
+    }
 
     private static NodeMutation of(String name, String file, String before, String after) {
         return NodeMutation.of("compare-" + name, ReleaseStory.class, file, before, after);

@@ -133,6 +133,7 @@ class NodeMutationTest {
     private static boolean hasOwnWorld(NodeMutation mutation) {
         return mutation.needs() == JobCalendar.class
                 || mutation.needs() == ReleaseStory.class
+                || mutation.needs() == ServiceLife.class
                 || mutation.needs() == HarmlessEvents.class;
     }
 
@@ -142,7 +143,7 @@ class NodeMutationTest {
                         || Procedures.needsDatabase(mutation.needs().getName())
                 ? -1
                 : 1;
-        int ofOwnWorld = mutation.needs() == ReleaseStory.class ? 2 * ReleaseStory.ROUND : 10;
+        int ofOwnWorld = mutation.needs() == ReleaseStory.class ? 2 * ReleaseStory.ROUND : mutation.needs() == ServiceLife.class ? 200 : 10;
         return LongStream.rangeClosed(1, hasOwnWorld(mutation) ? Math.min(SEEDS, ofOwnWorld) : SEEDS)
                 .mapToObj(number -> String.valueOf(sign * number))
                 .toList();

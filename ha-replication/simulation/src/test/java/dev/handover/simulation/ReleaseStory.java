@@ -142,7 +142,7 @@ enum ReleaseStory {
             CompletableFuture<SwitchResult> result = bake(bank, green);
             assertThat(green.book(LARGE)).isTrue();
             blue.stopsItself("rejects the command at index");
-            green.trickle(8); // longer than the bake time
+            green.trickle(6); // longer than the bake time
             blue = blue.restart("1", LIMIT).ready();
             assertThat(bank.ended(result).join().outcome()).isEqualTo(SwitchStep.ROLLED_BACK);
             assertThat(result.join().reason()).contains("cannot apply a command of group bank");
@@ -260,6 +260,19 @@ enum ReleaseStory {
             pods.subList(0, 2).forEach(Pod::hasEverything);
         }
     },
+    /** The follower takes a snapshot of its own outcome, before the record can arrive. */
+    FOLLOWER_WITH_A_LAXER_SETTING_IS_HEALED_BY_ITS_RESTART {
+        @Override
+        void play(Bank bank) {
+            Pod leader = bank.start("a", "1", LIMIT).ready();
+            Pod lax = bank.start("b", "1").ready();
+            bank.simulator.sleep(Duration.ofSeconds(1));
+            assertThat(leader.book(LARGE)).isFalse();
+            bank.simulator.sleep(Duration.ofMillis(30));
+            assertThat(bank.ended(lax.log.snapshot())).isCompletedExceptionally();
+            lax.stopsItself("rejects the command at index").restart("1").ready().hasEverything();
+        }
+    },
     COPIES_OF_A_FAULTY_SNAPSHOT_DO_NOT_OUTVOTE_THE_ORIGINAL {
         @Override
         void play(Bank bank) {
@@ -314,6 +327,60 @@ enum ReleaseStory {
             leader.trickle(1);
             leader.stop();
             assertThat(heir.log.status().role()).isEqualTo(Role.LEADER);
+        }
+    },
+    /** The old leader would answer until it learns of the transfer, and its successor would decide otherwise. */
+    TRANSFER_TO_ANOTHER_BUILD_OUTLASTS_A_SLOW_STORE {
+        @Override
+        void play(Bank bank) {
+            Pod strict = bank.start("a", "2", LIMIT).ready();
+            Pod lax = bank.start("b", "1").ready();
+            strict.trickle(1);
+            CompletableFuture<?> transfer = transferWithSlowVoters(bank, strict, lax);
+            while (!transfer.isDone()) {
+                strict.book(lax.log.status().role().leads() ? SMALL : LARGE);
+            }
+            lax.hasEverything();
+        }
+    },
+    TRANSFER_WITHIN_A_BUILD_SERVES_BESIDE_A_SLOW_STORE {
+        @Override
+        void play(Bank bank) {
+            Pod a = bank.start("a", "1").ready();
+            Pod b = bank.start("b", "1").ready();
+            a.trickle(1);
+            CompletableFuture<?> transfer = transferWithSlowVoters(bank, a, b);
+            while (!transfer.isDone()) {
+                long begun = bank.simulator.nowNanos();
+                a.book(SMALL);
+                assertThat(Duration.ofNanos(bank.simulator.nowNanos() - begun)).isLessThan(Duration.ofMillis(600));
+            }
+            b.hasEverything();
+        }
+    },
+    /** The follower waits for a record that the blocked leader cannot write. */
+    OTHER_BUILD_REPLACES_A_BLOCKED_LEADER {
+        @Override
+        void play(Bank bank) {
+            Pod leader = bank.start("a", "1").ready();
+            Pod other = bank.start("b", "2").ready();
+            other.trickle(1);
+            leader.account.blocksNanos = Duration.ofMinutes(1).toNanos();
+            long begun = bank.simulator.nowNanos();
+            assertThat(other.book(SMALL)).isTrue();
+            assertThat(Duration.ofNanos(bank.simulator.nowNanos() - begun)).isLessThan(Duration.ofSeconds(2));
+            other.hasEverything();
+        }
+    },
+    IDLE_GROUP_WRITES_NO_RECORDS {
+        @Override
+        void play(Bank bank) {
+            Pod leader = bank.start("a", "1").ready();
+            bank.start("b", "2").ready().trickle(1);
+            bank.simulator.sleep(Duration.ofMillis(250));
+            long index = leader.log.status().lastIndex();
+            bank.simulator.sleep(Duration.ofSeconds(10));
+            assertThat(leader.log.status().lastIndex()).isEqualTo(index);
         }
     },
     STOPPING_NODES_HAVE_NO_VOTE {
@@ -401,6 +468,12 @@ enum ReleaseStory {
         var result = pod.service.switchTo(SwitchPlan.to("green").withBakeTime(Duration.ofSeconds(5)));
         bank.await("green bakes", () -> pod.service.status().step() == SwitchStep.BAKE);
         return result;
+    }
+
+    /** The voters answer after about a second. A database stays as quick as before. */
+    private static CompletableFuture<?> transferWithSlowVoters(Bank bank, Pod leader, Pod target) {
+        List.of("w1", "w2", "w3").forEach(voter -> bank.network.delay(leader.name, voter, Duration.ofMillis(200)));
+        return leader.log.transferTo(target.node.id());
     }
 
     private static void trickleUntilCompaction(Bank bank, Pod pod) {

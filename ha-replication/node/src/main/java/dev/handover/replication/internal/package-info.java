@@ -12,6 +12,7 @@
  *   <li>{@code context}: what the following parts see of their replica and node
  *   <li>{@code store}: the configuration store, and the checks before a replica starts
  *   <li>{@code outbox}: messages and their delivery
+ *   <li>{@code comparison}: records outcomes, and stops a replica that differs from them
  *   <li>{@code state}: applies entries, and writes and restores snapshots
  *   <li>{@code transfer}: snapshots between nodes
  *   <li>{@code releases}: asks other builds of the application whether they can read a command

@@ -197,6 +197,9 @@ final class Judge {
     private void settle(Party follower, long index, boolean leaderAccepts) {
         publish(follower, new Mismatch(index, index, Difference.ANSWERS));
         boolean yields = index <= neverRecordedIndex && !self.hasPassed && !leaderAccepts && isInSync(follower.node);
+        if (!yields) {
+            replica.node().wantedVersions().noteLostFollower(replica.group(), follower.node);
+        }
         MachineRelease stays = (yields ? follower : self).report.release();
         (yields ? self : follower).dismissal =
                 dispute(follower, index, leaderAccepts) + stays.remedy(replica.group(), index > neverRecordedIndex);
@@ -302,7 +305,7 @@ final class Judge {
             boolean areCopies = agreeing.stream()
                     .allMatch(other -> other.startedNanos - suspect.startedNanos > 0
                             && other.report.restoredIndex() > suspect.report.restoredIndex());
-            boolean isMajority = agreeing.size() >= 2 && 2 * agreeing.size() > fellows.size();
+            boolean isMajority = 2 * agreeing.size() > fellows.size();
             if (isMajority && !areCopies && inSync().anyMatch(node -> !node.equals(suspect.node))) {
                 suspect.dismissal = "replicas differ at index " + index + ": this one contradicts nodes "
                         + agreeing.stream().map(other -> other.node).toList()

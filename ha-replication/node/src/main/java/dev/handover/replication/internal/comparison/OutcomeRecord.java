@@ -52,6 +52,12 @@ record OutcomeRecord(long first, long last, int answers, NodeId leader, MachineR
         return new Proposal(term, LogEntry.Kind.COMMAND, LogEntry.OUTCOMES_SESSION, last, 0, bytes.toByteArray());
     }
 
+    private static BitSet readBits(DataInputStream in) throws IOException {
+        byte[] bits = new byte[in.readUnsignedShort()];
+        in.readFully(bits);
+        return BitSet.valueOf(bits);
+    }
+
     /** @throws IllegalStateException if this release cannot read the entry */
     static OutcomeRecord of(LogEntry entry) {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(entry.payload()));
@@ -65,7 +71,7 @@ record OutcomeRecord(long first, long last, int answers, NodeId leader, MachineR
                     in.readInt(),
                     NodeId.of(in.readUTF()),
                     MachineRelease.read(in),
-                    BitSet.valueOf(in.readNBytes(in.readUnsignedShort())));
+                    readBits(in));
         } catch (IOException | IllegalArgumentException e) {
             throw new IllegalStateException(
                     "the entry at index " + entry.index() + " records outcomes in a format that this release does"

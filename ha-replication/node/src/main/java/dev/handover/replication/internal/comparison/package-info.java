@@ -1,10 +1,14 @@
 /**
- * Compares what the state machines of a group make of the same commands, and stops a replica that is known to be wrong.
- * The protocol core takes no part. {@code docs/rules/state-machines.md} has the rules.
+ * Keeps the state machines of a group equal to what callers were told. {@code docs/rules/state-machines.md} has the
+ * rules for users, and {@code docs/internals/protocol.md} has O1 to O8.
  *
- * <p>Each replica records its {@code Results}: which commands it has rejected, and {@code Checkpoints} with digests.
- * {@code AnswerComparison} sends them to the leader, whose {@code Judge} answers with a ruling ({@code
- * ComparisonMessage}). Only the leader decides, so that two replicas never stop because of each other.
+ * <p>Read {@code Outcomes} first. The leader writes an {@code OutcomeRecord} of the commands that it has accepted and
+ * rejected into the log. Each replica finds it with {@code RecordsAhead}, and stops by itself if it differs. {@code
+ * AnswerComparison} decides when to record and when to wait.
+ *
+ * <p>States cannot be checked in this way. Each replica reports its {@code Results}, with {@code Checkpoints} of
+ * digests, to the leader's {@code Judge}, which answers with a ruling ({@code ComparisonMessage}). Replicas and commands
+ * of earlier releases of Handover, which have no records, are compared there, too.
  */
 @NullMarked
 package dev.handover.replication.internal.comparison;
