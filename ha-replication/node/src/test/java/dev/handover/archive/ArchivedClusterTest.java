@@ -151,7 +151,7 @@ class ArchivedClusterTest {
                 for (LogEntry entry = in.next(); entry != null; entry = in.next()) {
                     if (entry.index() == next) {
                         next++;
-                        if (entry.kind() == LogEntry.Kind.COMMAND) {
+                        if (entry.isCommand()) {
                             commands.add(new String(entry.payload(), StandardCharsets.UTF_8));
                         }
                     }

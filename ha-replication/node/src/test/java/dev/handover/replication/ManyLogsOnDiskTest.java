@@ -664,7 +664,7 @@ class ManyLogsOnDiskTest {
             long last = log.recovered().lastIndex();
             for (long next = 1; next <= last; ) {
                 for (LogEntry entry : log.read(next, last, 100_000)) {
-                    if (entry.kind() == LogEntry.Kind.COMMAND) {
+                    if (entry.isCommand()) {
                         found.add(ManyLogs.number(entry.payload()));
                     }
                     next++;

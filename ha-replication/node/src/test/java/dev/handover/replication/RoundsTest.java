@@ -115,7 +115,7 @@ class RoundsTest {
         }
         assertThat(List.copyOf(journals.get(3).commands)).isEqualTo(expected);
         assertThat(cluster.logs.durable(group(3), NODE).stream()
-                        .filter(entry -> entry.kind() == LogEntry.Kind.COMMAND)
+                        .filter(LogEntry::isCommand)
                         .map(entry -> text(entry.payload()))
                         .toList())
                 .as("acknowledged is durable")

@@ -85,6 +85,7 @@ class DefaultArchiveTest {
     }
 
     private void assertComplete() throws IOException {
+        simulator.sleep(Duration.ofMillis(250)); // the last entry is the record, which follows its command by this time
         assertThat(ArchiveHistory.list(archive, GROUP))
                 .singleElement()
                 .returns(nodes.get(0).log.status().commitIndex(), Completion::restorableTo);

@@ -114,7 +114,7 @@ class ClusterFindsMistakesTest {
                         return super.apply(command);
                     }
                 }))
-                .hasMessageContaining("another answer");
+                .hasMessageContaining("rejects the command at index 3");
     }
 
     @Test
