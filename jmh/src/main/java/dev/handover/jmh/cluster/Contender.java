@@ -1,5 +1,6 @@
 package dev.handover.jmh.cluster;
 
+import java.nio.file.Path;
 import dev.handover.jmh.copies.Copies;
 import java.io.IOException;
 import java.util.List;
@@ -26,6 +27,16 @@ interface Contender {
     /** Returns JVM options in addition to those of all systems. */
     default List<String> jvmOptions() {
         return List.of();
+    }
+
+    /** Returns the jars that come first on the class path of a replica. */
+    default List<Path> jars() {
+        return List.of();
+    }
+
+    /** Returns the name by which a replica's process finds this system. */
+    default String replicaName() {
+        return name();
     }
 
     /** Returns whether the system has linearizable reads that do not go through the log. */

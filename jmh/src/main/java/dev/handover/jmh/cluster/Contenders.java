@@ -9,6 +9,8 @@ final class Contenders {
             new HandoverContender(HandoverContender.TLS),
             new HandoverContender(HandoverContender.ARCHIVE),
             new HandoverContender(HandoverContender.ZOOKEEPER),
+            new HandoverContender(HandoverContender.BUILDS),
+            new HandoverContender(HandoverContender.EARLIER),
             new AeronContender(),
             new JRaftContender(),
             new JGroupsContender(),

@@ -22,12 +22,17 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** This project: with voters and the defaults, with mutual TLS, with an archive on the same disk, or with ZooKeeper. */
+/**
+ * This project: with voters and the defaults, with mutual TLS, with an archive on the same disk, with ZooKeeper, during
+ * a rolling upgrade, or in an earlier release.
+ */
 final class HandoverContender implements Contender {
     static final String NAME = "handover";
     static final String TLS = "handover-tls";
     static final String ARCHIVE = "handover-archive";
     static final String ZOOKEEPER = "handover-zookeeper";
+    static final String BUILDS = "handover-builds";
+    static final String EARLIER = "handover-earlier";
     private static final Duration WAIT = Duration.ofSeconds(60);
 
     private final String name;
@@ -58,14 +63,35 @@ final class HandoverContender implements Contender {
 
     @Override
     public String title() {
-        return tls
-                ? "Handover with TLS"
-                : archive ? "Handover with an archive" : voters ? "Handover" : "Handover with ZooKeeper";
+        return switch (name) {
+            case TLS -> "Handover with TLS";
+            case ARCHIVE -> "Handover with an archive";
+            case ZOOKEEPER -> "Handover with ZooKeeper";
+            case BUILDS -> "Handover with two builds";
+            case EARLIER -> "Handover, earlier";
+            default -> "Handover";
+        };
     }
 
     @Override
     public String version() {
-        return "of this checkout";
+        return name.equals(EARLIER) ? "of " + jars().get(0) : "of this checkout";
+    }
+
+    @Override
+    public List<Path> jars() {
+        Path jar = Path.of(System.getProperty("earlier", ""));
+        if (name.equals(EARLIER) && !Files.isRegularFile(jar)) {
+            throw new IllegalArgumentException(EARLIER + " needs the benchmarks.jar of that release, and '" + jar
+                    + "' is no file; put -Dearlier=JAR before -jar");
+        }
+        return name.equals(EARLIER) ? List.of(jar) : List.of();
+    }
+
+    /** An earlier release knows only the usual name. */
+    @Override
+    public String replicaName() {
+        return name.equals(EARLIER) ? NAME : name;
     }
 
     @Override
@@ -131,6 +157,9 @@ final class HandoverContender implements Contender {
         }
         if (archive) {
             builder.archive(ArchiveStores.open("file:" + archive(layout)));
+        }
+        if (name.equals(BUILDS)) {
+            builder.attribute("version", String.valueOf(self % 2));
         }
         HaNode node = builder.start();
         ReplicatedLog log =

@@ -73,7 +73,9 @@ final class RunningCluster implements Entrant<Work> {
     private Spawned spawn(int replica) throws IOException {
         return new Spawned(
                 options(REPLICA_JVM),
-                List.of("replica", contender.name(), String.valueOf(replica), layoutFile.toString()),
+                contender.jars(),
+                "dev.handover.jmh.Main",
+                List.of("replica", contender.replicaName(), String.valueOf(replica), layoutFile.toString()),
                 layout.directory().resolve("replica-" + replica + ".log"));
     }
 
