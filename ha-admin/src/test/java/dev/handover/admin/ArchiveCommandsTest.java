@@ -113,7 +113,7 @@ class ArchiveCommandsTest {
             try (HaNode node = node(zooKeeper, directory.resolve("a"))) {
                 ReplicatedLog log = join(node);
                 submit(log, 0, 20);
-                last = log.status().commitIndex();
+                last = log.status().commitIndex() + 1; // the record of the outcomes follows
                 awaitArchived(node, last);
             }
             AdminCluster.delete(directory.resolve("a"));

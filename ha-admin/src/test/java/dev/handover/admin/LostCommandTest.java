@@ -114,7 +114,8 @@ class LostCommandTest {
             }
         }
         assertThat(run(ofManual(1, data)).out().lines()).hasSize(1);
-        List<String> dump = run("log dump " + data + "/orders/left-1").out().lines().toList();
+        List<String> dump =
+                run("log dump " + data + "/orders/left-1").out().lines().toList();
         assertThat(dump).filteredOn(line -> line.contains("COMMAND")).hasSize(3);
         assertThat(dump).last().asString().contains("OUTCOMES");
         assertThat((List<?>) run("log lost " + data + " --search \\xff --json")

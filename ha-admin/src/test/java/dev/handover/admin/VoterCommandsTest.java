@@ -136,7 +136,7 @@ class VoterCommandsTest {
         for (int i = 1; i <= 5; i++) {
             assertThat(submit(log)).isEqualTo(i);
         }
-        long last = log.status().commitIndex();
+        long last = log.status().commitIndex() + 1; // the record of the outcomes follows
         Await.until(
                 "everything is archived",
                 () -> nodes.get("a")

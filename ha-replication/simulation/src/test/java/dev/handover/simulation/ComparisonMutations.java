@@ -14,7 +14,11 @@ final class ComparisonMutations {
             life("o1-records-come-late", COMPARISON, "record(); // not if", "// not if"),
             life("o2-transfer-without-record", TRANSFER, "if (hasLastRecord(leading, best))", "if (true)"),
             life("o2-stop-without-record", "LeaderRole", "&& !lacksRecord())", ")"),
-            life("o3-rejected-is-applied", OUTCOMES, "return record != null && record.rejects(index);", "return false;"),
+            life(
+                    "o3-rejected-is-applied",
+                    OUTCOMES,
+                    "return record != null && record.rejects(index);",
+                    "return false;"),
             life("o3-other-build-applies-at-once", COMPARISON, "&& ahead.leaderMark() == mark", ""),
             life("o3-log-is-not-read-ahead", "RecordFlow", "core.isApplierFull()", "false"),
             life("o4-difference-is-ignored", OUTCOMES, "if (release.mustAgreeWith(record.release()))", "if (false)"),

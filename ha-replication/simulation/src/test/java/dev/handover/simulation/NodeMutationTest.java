@@ -143,7 +143,9 @@ class NodeMutationTest {
                         || Procedures.needsDatabase(mutation.needs().getName())
                 ? -1
                 : 1;
-        int ofOwnWorld = mutation.needs() == ReleaseStory.class ? 2 * ReleaseStory.ROUND : mutation.needs() == ServiceLife.class ? 200 : 10;
+        int ofOwnWorld = mutation.needs() == ReleaseStory.class
+                ? 2 * ReleaseStory.ROUND
+                : mutation.needs() == ServiceLife.class ? 200 : 10;
         return LongStream.rangeClosed(1, hasOwnWorld(mutation) ? Math.min(SEEDS, ofOwnWorld) : SEEDS)
                 .mapToObj(number -> String.valueOf(sign * number))
                 .toList();

@@ -1,8 +1,8 @@
 package dev.handover.jmh.cluster;
 
-import java.nio.file.Path;
 import dev.handover.jmh.copies.Copies;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;

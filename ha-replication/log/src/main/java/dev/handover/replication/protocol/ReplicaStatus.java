@@ -170,8 +170,8 @@ public final class ReplicaStatus {
 
     /**
      * Returns whether new commands should wait a moment before they are proposed, so that another replica can catch up
-     * (R24), or this one can complete its log (R26). They never wait longer than one failure timeout for that. They also
-     * wait during the last steps of a transfer (O2).
+     * (R24), or this one can complete its log (R26). That takes at most one failure timeout. They also wait during
+     * the last steps of a transfer (O2).
      */
     public boolean asksToWait() {
         LeaderRole leading = roles.leading();

@@ -218,7 +218,7 @@ final class Transfer {
     private boolean hasLastRecord(LeaderRole leading, FollowerProgress heir) {
         if (state.outcomes.mark() == 0 || isAfterFault || state.disk.standsStill()) {
             return true;
-        } else if (heldIndex < 0 || holdsCommands() && heldIndex != state.apply.appliedIndex()) {
+        } else if (heldIndex != state.apply.appliedIndex()) {
             heldIndex = state.apply.appliedIndex();
             holdUntilNanos = state.now + state.options.failureTimeoutNanos();
         }

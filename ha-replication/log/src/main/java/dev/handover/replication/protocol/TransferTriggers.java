@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
  * its disk is full (R7, R15), if a preferred node could lead (R23), or if it is being stopped (R18).
  */
 final class TransferTriggers {
+    private static final String NO_ROOM = "the own disk has no room";
+
     private final ReplicaState state;
     private final Transfer transfer;
     private long nextGivingUpNanos;
@@ -40,7 +42,11 @@ final class TransferTriggers {
             if (why.equals(state.applier.whyGiveUp())) {
                 state.applier.gaveUp();
             }
-            transfer.askAfterFault(leadership, timeout, why);
+            if (why.equals(NO_ROOM)) { // this leader still commits
+                transfer.askForItself(leadership, null, timeout, why);
+            } else {
+                transfer.askAfterFault(leadership, timeout, why);
+            }
         }
     }
 
@@ -65,7 +71,7 @@ final class TransferTriggers {
         if (!full && state.applier.whyGiveUp() != null) {
             return targets.ready().isEmpty() ? null : state.applier.whyGiveUp();
         }
-        return full ? "the own disk has no room" : null;
+        return full ? NO_ROOM : null;
     }
 
     /** R23: transfers the leadership to a preferred replica that could have led for long enough. */

@@ -18,6 +18,7 @@ import dev.handover.archive.internal.store.MeteredStore;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.ArchiveStep;
 import dev.handover.internal.Environment;
+import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -185,7 +186,15 @@ public final class GroupArchiver implements UploadProgress {
         }
         boolean isComplete = group.completion().fill(listed, configuration, index);
         if (isComplete && group.keepsOnlyNewestState()) {
-            group.completion().fillStart(listed, configuration);
+            try {
+                group.completion().fillStart(listed, configuration);
+            } catch (IOException e) { // the archive is complete without it, so the group can still be closed
+                Loggers.of(GroupArchiver.class)
+                        .warn(
+                                "[{}] the last snapshot was not archived, so the next instance replays older commands: {}",
+                                source.group(),
+                                String.valueOf(e));
+            }
         }
         return isComplete;
     }

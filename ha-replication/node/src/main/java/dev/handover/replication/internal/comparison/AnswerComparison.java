@@ -46,6 +46,9 @@ public final class AnswerComparison {
     /** Announces that a node answers reports. No replica waits for a leader of an earlier release, which lacks it. */
     public static final String ATTRIBUTE = "handover.compares";
 
+    /** The value of that attribute on a node that also reads records. */
+    public static final String WITH_RECORDS = "2";
+
     private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** O1: with the delay of two ticks, a command is recorded within a quarter of a second. */
@@ -78,6 +81,7 @@ public final class AnswerComparison {
     private @Nullable Runnable waitingSnapshot;
     private Set<NodeId> sameBuild = Set.of();
     private boolean leadsOtherBuild;
+    private long comparedIndex;
     private long differedNanos;
 
     private volatile boolean isLeaving;
@@ -119,6 +123,10 @@ public final class AnswerComparison {
 
     static boolean takesPart(@Nullable Member member) {
         return member != null && member.attributes().containsKey(ATTRIBUTE);
+    }
+
+    static boolean readsRecords(@Nullable Member member) {
+        return member != null && WITH_RECORDS.equals(member.attributes().get(ATTRIBUTE));
     }
 
     public Results results() {
@@ -359,7 +367,7 @@ public final class AnswerComparison {
             if (message instanceof Report report && judging != null) {
                 Report own = report();
                 if (report.history() == own.history()) {
-                    judging.reported(node, report, own, hasPassed);
+                    judging.reported(node, report, own, comparedIndex);
                     obey(judging.review(own), standing);
                 }
             } else if (message instanceof Ruling ruling
@@ -383,6 +391,9 @@ public final class AnswerComparison {
             noteBuilds(judge);
         }
         checkedIndex = ruling.checkedIndex();
+        if (ruling.passes()) {
+            comparedIndex = Math.max(comparedIndex, judge != null ? barrierIndex : checkedIndex);
+        }
         keepers = ruling.keepers();
         isHurried = !ruling.passes();
         if (!ruling.difference().isEmpty()) {

@@ -43,7 +43,7 @@ final class Checkpoints {
         return List.copyOf(byIndex.tailMap(index, true).values());
     }
 
-    /** Compares states only, at the indexes that the witness has, too. Returns the first at which they differ, or -1. */
+    /** Returns the first index that the witness has, too, and at which the states differ; -1 if there is none. */
     long firstOtherState(Checkpoints other, Checkpoints witness) {
         for (Checkpoint ours : byIndex.values()) {
             Checkpoint theirs = other.byIndex.get(ours.index);

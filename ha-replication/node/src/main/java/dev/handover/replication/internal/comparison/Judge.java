@@ -90,6 +90,7 @@ final class Judge {
     private final Party self;
     private final Map<NodeId, Party> parties = new TreeMap<>();
     private List<NodeId> keepers;
+    private long comparedIndex;
 
     /** @param keepers those of the previous leader, which hold until the followers have reported */
     Judge(
@@ -109,10 +110,14 @@ final class Judge {
         parties.put(self.node, self);
     }
 
-    /** Compares a follower's results, and sends it the ruling. */
-    void reported(NodeId node, Report report, Report own, boolean hasPassed) {
+    /**
+     * Compares a follower's results, and sends it the ruling.
+     *
+     * @param comparedIndex up to which entry this leader's own outcomes were compared, or have served
+     */
+    void reported(NodeId node, Report report, Report own, long comparedIndex) {
         self.report = own;
-        self.hasPassed = hasPassed;
+        this.comparedIndex = comparedIndex;
         forgetAbsent();
         Party party = parties.get(node);
         if (party == null
@@ -191,12 +196,16 @@ final class Judge {
 
     /**
      * Stops the follower, because callers get the leader's outcomes. It then has no vote against the leader either.
-     * There is one exception: a leader that has not served yet must not drop a command that an earlier release of
-     * Handover has acknowledged without a record.
+     * There is one exception, for a command that an earlier release of Handover has answered without a record. A leader
+     * whose own outcome was never compared gives way to a member that runs such a release, or accepts the command.
      */
     private void settle(Party follower, long index, boolean leaderAccepts) {
         publish(follower, new Mismatch(index, index, Difference.ANSWERS));
-        boolean yields = index <= neverRecordedIndex && !self.hasPassed && !leaderAccepts && isInSync(follower.node);
+        boolean yields = index <= neverRecordedIndex
+                && index > comparedIndex
+                && isInSync(follower.node)
+                && !(leaderAccepts
+                        && AnswerComparison.readsRecords(replica.node().memberOf(follower.node)));
         if (!yields) {
             replica.node().wantedVersions().noteLostFollower(replica.group(), follower.node);
         }

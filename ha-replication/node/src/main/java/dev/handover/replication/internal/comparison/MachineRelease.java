@@ -99,7 +99,8 @@ record MachineRelease(String name, String declared, String accepted) {
         return ". A release must apply old commands as before, with any settings, and switch new rules on by a command. "
                 + (isRecorded
                         ? "To begin after this command, which loses nothing, take a snapshot on the leader (ha-admin snapshot --group "
-                                + group + " --node LEADER), and start this instance again. If no replica serves, first run"
+                                + group
+                                + " --node LEADER), and start this instance again. If no replica serves, first run"
                         : "Run")
                 + " release " + name + " with its settings, or a corrected one" + acceptance();
     }

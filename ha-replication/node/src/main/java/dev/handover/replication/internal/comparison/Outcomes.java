@@ -39,6 +39,9 @@ public final class Outcomes {
     /** The digest of the answer of each entry after {@link #checkedIndex}. */
     private int[] answers = new int[16];
 
+    /** The answers up to here are unknown. */
+    private long unansweredIndex;
+
     private long reportedNanos;
     private boolean hasWarned;
     private boolean hasChangedThePast;
@@ -64,6 +67,7 @@ public final class Outcomes {
     public void restored(long index, long mark) {
         termMark = release.isOfApplication() ? mark : 0;
         checkedIndex = index;
+        unansweredIndex = index;
         difference = null;
         readAgain();
     }
@@ -89,15 +93,8 @@ public final class Outcomes {
         if (entry.kind() == LogEntry.Kind.BARRIER && release.isOfApplication()) {
             termMark = entry.sequence();
             proposedIndex = 0;
-        }
-        if (termMark == 0) {
-            neverRecordedIndex = index;
-            checkedIndex = index;
-            return;
-        }
-        int at = (int) (index - checkedIndex - 1);
-        if (at == answers.length) {
-            answers = Arrays.copyOf(answers, 2 * at);
+        } else if (entry.isOutcomeRecord() && termMark == 0 && release.isOfApplication()) {
+            resume(OutcomeRecord.of(entry), index);
         }
         OutcomeRecord known = ahead.of(index);
         if (known != null && known.rejects(index)) {
@@ -105,15 +102,31 @@ public final class Outcomes {
         } else if (known != null && results.hasRejected(index)) {
             differs(known, index);
         }
+        lastCommandIndex = entry.isCommand() ? index : lastCommandIndex;
+        if (termMark == 0) {
+            neverRecordedIndex = index;
+            checkedIndex = index;
+            return;
+        }
+        int at = (int) (index - checkedIndex - 1);
+        if (at >= answers.length) {
+            answers = Arrays.copyOf(answers, 2 * at);
+        }
         answers[at] = entry.isCommand() ? results.lastAnswer() : 0;
-        if (entry.isCommand()) {
-            lastCommandIndex = index;
-        } else if (entry.isOutcomeRecord()) {
+        if (entry.isOutcomeRecord()) {
             check(OutcomeRecord.of(entry));
         }
         if (lastCommandIndex <= checkedIndex) {
             checkedIndex = index;
         }
+    }
+
+    /** A snapshot of an earlier release of Handover lacks the mark, so only a record shows that there is one. */
+    private void resume(OutcomeRecord record, long index) {
+        termMark = record.release().mark();
+        checkedIndex = Math.max(record.first() - 1, results.restoredIndex());
+        neverRecordedIndex = 0;
+        unansweredIndex = index;
     }
 
     private void check(OutcomeRecord record) {
@@ -125,7 +138,7 @@ public final class Outcomes {
         disputed.xor(record.rejections().get((int) (first - record.first()), ComparisonMessage.MAX_ENTRIES));
         if (!disputed.isEmpty()) {
             differs(record, first + disputed.nextSetBit(0));
-        } else if (record.first() > results.restoredIndex() && sum(first, record.last()) != record.answers()) {
+        } else if (record.first() > unansweredIndex && sum(first, record.last()) != record.answers()) {
             answersDiffer(record);
         }
         int done = (int) (record.last() - checkedIndex);

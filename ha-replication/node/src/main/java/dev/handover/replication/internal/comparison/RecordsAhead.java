@@ -36,6 +36,9 @@ public final class RecordsAhead {
                 leaderEpoch = entry.epoch();
             } else if (entry.isOutcomeRecord()) {
                 records.add(OutcomeRecord.of(entry));
+                leaderMark = leaderMark != 0
+                        ? leaderMark
+                        : records.getLast().release().mark(); // a snapshot may lack it
                 decidedIndex = Math.max(decidedIndex, entry.sequence());
             }
             readIndex++;

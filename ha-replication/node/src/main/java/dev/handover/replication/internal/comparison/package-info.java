@@ -7,8 +7,8 @@
  * AnswerComparison} decides when to record and when to wait.
  *
  * <p>States cannot be checked in this way. Each replica reports its {@code Results}, with {@code Checkpoints} of
- * digests, to the leader's {@code Judge}, which answers with a ruling ({@code ComparisonMessage}). Replicas and commands
- * of earlier releases of Handover, which have no records, are compared there, too.
+ * digests, to the leader's {@code Judge}, which answers with a ruling ({@code ComparisonMessage}). Replicas and
+ * commands of earlier releases of Handover, which have no records, are compared there, too.
  */
 @NullMarked
 package dev.handover.replication.internal.comparison;

@@ -80,7 +80,8 @@ public final class NodeMembership {
     private final Set<GroupId> stopped = new TreeSet<>();
 
     /** Attributes that are announced if there is room for them. Guarded by the lock. */
-    private final Map<String, String> hints = new TreeMap<>(Map.of(AnswerComparison.ATTRIBUTE, "1"));
+    private final Map<String, String> hints =
+            new TreeMap<>(Map.of(AnswerComparison.ATTRIBUTE, AnswerComparison.WITH_RECORDS));
 
     /** Elections that this node has given up, because it could not do their jobs. */
     private final Set<GroupId> avoided = new TreeSet<>();

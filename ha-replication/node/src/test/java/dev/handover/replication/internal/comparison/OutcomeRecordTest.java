@@ -70,7 +70,8 @@ class OutcomeRecordTest {
             assertThat(OutcomeRecord.of(entry(proposal, Arrays.copyOf(bytes, bytes.length + random.nextInt(3)))))
                     .isEqualTo(record);
             assertThatIllegalStateException()
-                    .isThrownBy(() -> OutcomeRecord.of(entry(proposal, Arrays.copyOf(bytes, random.nextInt(bytes.length)))));
+                    .isThrownBy(() ->
+                            OutcomeRecord.of(entry(proposal, Arrays.copyOf(bytes, random.nextInt(bytes.length)))));
             bytes[random.nextInt(Math.min(bytes.length, 60))] = (byte) random.nextInt();
             Throwable refusal = catchThrowable(() -> OutcomeRecord.of(entry(proposal, bytes)));
             if (refusal != null) {
