@@ -1,21 +1,18 @@
 package dev.handover.guard;
 
 import dev.handover.guard.OutlierDetector.Admission;
-import dev.handover.logging.Loggers;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * One endpoint of a group: its target and its guard. It reports the outcome of its calls to the group's detector of
  * outliers.
  */
 final class Endpoint<T> {
-    private static final Logger LOG = Loggers.of(EndpointGroup.class);
     private static final long LAST_RESORT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     final int number;
@@ -127,24 +124,6 @@ final class Endpoint<T> {
                 .ifPresent(CircuitBreaker::reset);
     }
 
-    /** Returns whether the failure is an answer, which shows that the endpoint works. */
-    private boolean isAnswer(Throwable failure) {
-        try {
-            return isIgnored(failure);
-        } catch (Throwable e) { // thrown by the application's predicates
-            LOG.error("{}: a predicate of the circuit breaker failed on {}", guard, failure, e);
-            return false;
-        }
-    }
-
-    private boolean isIgnored(Throwable failure) {
-        return guard.circuitBreaker()
-                .map(CircuitBreaker::getCircuitBreakerConfig)
-                .map(config -> config.getIgnoreExceptionPredicate().test(failure)
-                        || !config.getRecordExceptionPredicate().test(failure))
-                .orElseGet(() -> failure instanceof GuardRefusedException || ClientErrors.includes(failure));
-    }
-
     /** One call, from its beginning to its end. */
     final class Use {
         private final boolean probe;
@@ -200,7 +179,7 @@ final class Endpoint<T> {
             }
             if (failure instanceof GuardRefusedException) { // by another guard, within the call
                 detector.abandoned(number, 0, probe);
-            } else if (isAnswer(failure)) {
+            } else if (guard.layers().isAnswer(failure)) {
                 if (lastResort) {
                     foundWell();
                 }
