@@ -16,12 +16,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * A Resilience4j bulkhead, with its events and metrics, whose limit is an {@link AdaptiveLimit}. When the limit drops
  * below the number of calls in progress, no call is interrupted, but no permits are given until enough calls have
- * ended. Callers never wait for a permit.
+ * ended. Callers never wait for a permit. Overdue calls look like demand and raise the limit, so they have a fixed
+ * bound of their own.
  */
 final class AdaptiveBulkhead implements Bulkhead {
     private static final Logger LOG = Loggers.of(Guard.class);
@@ -30,6 +32,7 @@ final class AdaptiveBulkhead implements Bulkhead {
     private final String name;
     private final Time time;
     private final long windowNanos;
+    private final int maxOverdue;
     private final Gradient gradient;
     private final Events events = new Events();
     private final AtomicInteger inFlight = new AtomicInteger();
@@ -40,15 +43,27 @@ final class AdaptiveBulkhead implements Bulkhead {
     private volatile long windowEnd;
     private volatile int limit;
     private volatile BulkheadConfig config;
+    private volatile @Nullable LateCalls late;
 
     AdaptiveBulkhead(String name, AdaptiveLimit rule, Duration timeLimit, Time time) {
         this.name = name;
         this.time = time;
         windowNanos = LongDurations.bounded(rule.window()).toNanos();
         windowEnd = time.nanos() + windowNanos;
+        maxOverdue = Math.max(AdaptiveLimit.DEFAULTS.initial(), rule.initial());
         gradient = new Gradient(rule, timeLimit);
         limit = gradient.limit();
         config = BulkheadConfig.custom().maxConcurrentCalls(limit).build();
+    }
+
+    AdaptiveBulkhead watching(LateCalls calls) {
+        late = calls;
+        return this;
+    }
+
+    /** Returns whether so many calls are overdue that no permit is given. */
+    boolean isBlocked() {
+        return late != null && late.overdue() >= Math.min(limit, maxOverdue);
     }
 
     /** Records the duration of a call. Calls whose duration says nothing about the called service must be left out. */
@@ -86,7 +101,7 @@ final class AdaptiveBulkhead implements Bulkhead {
     @Override
     public boolean tryAcquirePermission() {
         int now = inFlight.get();
-        while (now < limit) {
+        while (now < limit && !isBlocked()) {
             if (inFlight.compareAndSet(now, now + 1)) {
                 if (now + 1 > maxInFlight.get()) {
                     maxInFlight.accumulateAndGet(now + 1, Math::max);
@@ -139,7 +154,7 @@ final class AdaptiveBulkhead implements Bulkhead {
         return new Metrics() {
             @Override
             public int getAvailableConcurrentCalls() {
-                return Math.max(0, limit - inFlight.get());
+                return isBlocked() ? 0 : Math.max(0, limit - inFlight.get());
             }
 
             @Override

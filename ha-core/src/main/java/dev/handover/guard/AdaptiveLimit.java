@@ -17,6 +17,9 @@ import java.time.Duration;
  * <p>If a window has used the whole limit, and its latency is within half the tolerance of that under little load, the
  * limit doubles instead, as in TCP's slow start.
  *
+ * <p>All calls are refused while 25 calls still block a thread after the time limit. That number is {@code initial} if
+ * this is higher, and at most the present limit.
+ *
  * @param initial limit at the start; default 25, as in Resilience4j
  * @param min lowest limit; default 25. Too small: calls are refused when a healthy service becomes slower
  * @param max highest limit; default 200

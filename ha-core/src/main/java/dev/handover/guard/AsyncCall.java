@@ -225,7 +225,8 @@ final class AsyncCall<T extends @Nullable Object> {
         private void subscribe(ReactiveAttempt reactive, @Nullable CallerContext restored) {
             CompletableFuture<Boolean> subscribed = new CompletableFuture<>();
             returned = subscribed;
-            reactive.onDemand = () -> waitingSince = layers.hasDefaultLimit ? layers.time.nanos() : waitingSince;
+            reactive.onWait = () ->
+                    waitingSince = layers.hasDefaultLimit || reactive.delivering ? layers.time.nanos() : waitingSince;
             try {
                 if (restored == null) {
                     reactive.subscribe(() -> element(reactive));
@@ -270,11 +271,9 @@ final class AsyncCall<T extends @Nullable Object> {
 
         /** Returns how much longer a stream may wait for an element; 0 if the time limit covers the whole call. */
         private long leftForElement(ReactiveAttempt stream) {
-            if (layers.hasDefaultLimit && emitted && stream.demand.get() == 0) {
-                return layers.limitNanos();
-            }
             boolean perElement = layers.hasDefaultLimit || layers.shared.limiter() != null;
-            return perElement ? waitingSince + layers.limitNanos() - layers.time.nanos() : 0;
+            boolean paused = stream.delivering || (layers.hasDefaultLimit && emitted && stream.demand.get() == 0);
+            return perElement ? layers.limitNanos() - (paused ? 0 : layers.time.nanos() - waitingSince) : 0;
         }
 
         /** A stream is not repeated after an element, because its subscriber would get elements twice. */

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param failureRateThreshold percentage of failed calls in the window at which the breaker opens; above 0, up to 100;
  *     default 50
  * @param slowCallRateThreshold the same for slow calls; default 80
- * @param slowCallDurationThreshold duration of a slow call; null, the default, for the guard's time limit
+ * @param slowCallDurationThreshold duration of a slow call; null, the default, for a time limit that you have set, or
+ *     else 60 s
  * @param slidingWindowSize number of calls in the window; default 50. Too small: a few random failures open the
  *     breaker; too big: it opens late
  * @param minimumNumberOfCalls number of calls before the breaker can open, at most the window; default 10

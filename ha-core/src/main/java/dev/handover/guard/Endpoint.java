@@ -154,16 +154,25 @@ final class Endpoint<T> {
             return lastResort ? pastBreaker : guard;
         }
 
-        /** Counts a call that exceeds the time limit on its caller's thread as a failure, while it is still running. */
+        /**
+         * Counts a call that exceeds the time limit on its caller's thread as a failure, unless the endpoint is known
+         * to answer late. A probe always counts, because one that hangs would prevent further probes.
+         */
         void overdue() {
-            if (outcome.compareAndSet(false, true)) {
+            if ((probe || !guard.layers().late.areAnswered()) && outcome.compareAndSet(false, true)) {
                 detector.failed(number, probe, "a call is still running after the time limit");
             }
         }
 
+        /** Returns whether to report the outcome. With the default time limit, an overdue call's answer counts, too. */
+        private boolean counts(boolean answered) {
+            return outcome.compareAndSet(false, true)
+                    || (answered && guard.layers().late.areAnswered());
+        }
+
         void succeeded() {
             underWay.decrementAndGet();
-            if (!outcome.compareAndSet(false, true)) {
+            if (!counts(true)) {
                 return;
             }
             if (probe || lastResort) {
@@ -174,12 +183,13 @@ final class Endpoint<T> {
 
         void failed(Throwable failure) {
             underWay.decrementAndGet();
-            if (!outcome.compareAndSet(false, true)) {
+            boolean answered = guard.layers().isAnswer(failure);
+            if (!counts(answered)) {
                 return;
             }
             if (failure instanceof GuardRefusedException) { // by another guard, within the call
                 detector.abandoned(number, 0, probe);
-            } else if (guard.layers().isAnswer(failure)) {
+            } else if (answered) {
                 if (lastResort) {
                     foundWell();
                 }

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  * <li><b>retry</b>: each attempt passes the other layers again, and nothing is held between attempts.
  * <li><b>circuit breaker</b>: sees every attempt, and refuses it before a permit is taken.
- * <li><b>bulkhead</b>: holds a permit for one attempt. A refusal counts as a failure only while calls that have
- *     exceeded the time limit hold at least half of the permits.
+ * <li><b>bulkhead</b>: holds a permit for one attempt. A refusal counts as a failure only while calls hang: 25 still
+ *     block a thread after the time limit, or such calls hold half of the permits of a fixed bulkhead.
  * <li><b>time limit</b>: releases the permit of a call when it gives up the call, which counts as a failure.
  * </ul>
  *
@@ -126,9 +126,9 @@ public final class Guard {
 
     /**
      * Makes the call on this thread. The guard never interrupts the caller's thread, because an interrupt would close
-     * the file channels and connections in use. So the time limit does not end the call: one that takes longer counts
-     * as a failure while it is still running, and its result is returned when it ends. Use {@link #submit} or {@link
-     * #stage} for a bound that holds. A circuit breaker of the application counts only the call's real outcome.
+     * the file channels and connections in use. So the time limit does not end the call; use {@link #submit} or {@link
+     * #stage} for that. The call counts by its outcome. If it exceeds a limit that you have set, the guard's own breaker
+     * counts a failure at once, and the result is still returned.
      *
      * @throws GuardRefusedException if the call was not made
      * @throws Exception from the call. If the thread is interrupted between two attempts, this is the failure of the

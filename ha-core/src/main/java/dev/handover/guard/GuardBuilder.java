@@ -64,9 +64,10 @@ public final class GuardBuilder {
 
     /**
      * Changes the settings of Resilience4j's circuit breaker. By default it opens when half of the last 50 calls
-     * failed, after at least 10 calls, or when 80 % took longer than the time limit. It stays open for 1 s, then twice
-     * as long each time up to 30 s, then permits 3 probes. All exceptions count as failures, except refusals of inner
-     * guards and {@link FencedException}, which are answers. From Resilience4j 2.3 on, the clock is the guard's own.
+     * failed, after at least 10 calls, or when 80 % took longer than 60 s or a time limit that you have set. It stays
+     * open for 1 s, then twice as long each time up to 30 s, then permits 3 probes. All exceptions count as failures,
+     * except refusals of inner guards and {@link FencedException}, which are answers. From Resilience4j 2.3 on, the
+     * clock is the guard's own.
      *
      * <p>Unless the settings name the exceptions to record, an HTTP status of 4xx other than 408 and 429 counts as a
      * success. It is read from {@code getStatusCode()}, {@code statusCode()} or {@code status()} of the exception or of
@@ -168,7 +169,8 @@ public final class GuardBuilder {
      * too long: permits are held by calls whose callers have gone. More than a hundred years, such as {@code
      * ChronoUnit.FOREVER.getDuration()}, means no time limit.
      *
-     * <p>A limit that is set here covers a whole stream. The default covers the wait for each of its elements.
+     * <p>A limit that is set here covers a whole stream, and a blocking call that exceeds it counts as a failure. The
+     * default covers the wait for each element of a stream, and a blocking call counts by its outcome.
      */
     public GuardBuilder timeLimit(Duration limit) {
         if (limit.isNegative() || limit.isZero()) {
@@ -305,9 +307,11 @@ public final class GuardBuilder {
                 application.rateLimiter(name, rateLimit != null),
                 application.propagators);
         TimeLimiter newLimiter = newLimiter(target, shared);
-        Duration slow = newLimiter == null
-                ? Duration.ofSeconds(60)
+        boolean hasDefaultLimit = !setsDuration && shared.limiter() == null;
+        Duration limit = newLimiter == null
+                ? LateCalls.SLOW
                 : newLimiter.getTimeLimiterConfig().getTimeoutDuration();
+        Duration slow = hasDefaultLimit ? LateCalls.SLOW : limit;
         CircuitBreaker newBreaker = breaking ? newBreaker(target, shared.breaker(), openUntil, slow) : null;
         boolean hasBulkhead = bulkheaded && (setsBulkhead || shared.bulkhead() != null || hasDefaultLimits(shared));
         Bulkhead newReserve = hasBulkhead && reserve > 0 ? fixed(target, name + GuardRegistry.CONTROL, reserve) : null;
@@ -316,11 +320,11 @@ public final class GuardBuilder {
                 time,
                 newBreaker,
                 openUntil,
-                hasBulkhead ? bulkhead(target, shared.bulkhead(), slow) : null,
+                hasBulkhead ? bulkhead(target, shared.bulkhead(), limit) : null,
                 newReserve,
                 rateLimit,
                 newLimiter,
-                !setsDuration && shared.limiter() == null,
+                hasDefaultLimit,
                 newRetry(target, shared.retry()),
                 shared,
                 notCarriedOut,
@@ -403,7 +407,7 @@ public final class GuardBuilder {
                 .build();
     }
 
-    private Bulkhead bulkhead(GuardRegistry target, @Nullable Bulkhead shared, Duration slow) {
+    private Bulkhead bulkhead(GuardRegistry target, @Nullable Bulkhead shared, Duration limit) {
         if (shared != null) {
             return registered(target, shared, shared.getBulkheadConfig());
         }
@@ -411,7 +415,7 @@ public final class GuardBuilder {
             return fixed(target, name, fixedLimit);
         }
         return registered(
-                target, new AdaptiveBulkhead(name, adaptiveLimit, slow, time), fixed(adaptiveLimit.initial()));
+                target, new AdaptiveBulkhead(name, adaptiveLimit, limit, time), fixed(adaptiveLimit.initial()));
     }
 
     private static Bulkhead fixed(GuardRegistry target, String name, int concurrentCalls) {

@@ -1,6 +1,7 @@
 package dev.handover.guard;
 
 import io.github.resilience4j.bulkhead.Bulkhead;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * blocks at most twice its bulkhead. Any thread.
  */
 final class LateCalls {
+    /** Resilience4j's default duration of a slow call. */
+    static final Duration SLOW = Duration.ofSeconds(60);
+
     /** Overdue calls that keep their permit to the end: blocking ones, and those in the application's bulkhead. */
     final AtomicInteger overdueWithPermit = new AtomicInteger();
 
@@ -29,10 +33,12 @@ final class LateCalls {
 
     private volatile int givenUp;
     private volatile int withoutPermit;
+    private volatile long answersExpectedUntil;
 
     LateCalls(Time time, Consumer<@Nullable Bulkhead> release) {
         this.time = time;
         this.release = release;
+        answersExpectedUntil = time.nanos();
     }
 
     /**
@@ -82,6 +88,16 @@ final class LateCalls {
 
     int overdue() {
         return overdueWithPermit.get() + otherOverdue.get();
+    }
+
+    /** Records that an overdue call was answered after this time. The next answer may take twice as long. */
+    void answered(long nanos) {
+        answersExpectedUntil = time.nanos() + Math.min(2 * nanos, SLOW.toNanos());
+    }
+
+    /** Returns whether an overdue call was answered recently, so that the service is slow and does not hang. */
+    boolean areAnswered() {
+        return answersExpectedUntil - time.nanos() > 0;
     }
 
     /** Returns whether overdue calls hold at least half of this number of permits. */

@@ -53,7 +53,7 @@ final class Layers implements BlockingCall.Counter {
     final @Nullable Bulkhead bulkhead;
     final @Nullable Bulkhead reserve;
     final @Nullable TimeLimiter limiter;
-    /** Whether the time limit is the default, which covers only the wait for an element that a subscriber wants. */
+    /** Whether the time limit is the default, which fails no blocking call and covers each element of a stream. */
     final boolean hasDefaultLimit;
 
     final @Nullable Deadlines deadlines;
@@ -130,7 +130,7 @@ final class Layers implements BlockingCall.Counter {
         probes = new HungProbes(time);
         late = new LateCalls(time, permit -> leave(permit, -1));
         breakerLog = new BreakerLog(name, time, () -> succeeded.sum() + failed.sum());
-        adaptive = bulkhead instanceof AdaptiveBulkhead found ? found : null;
+        adaptive = bulkhead instanceof AdaptiveBulkhead found ? found.watching(late) : null;
         deadlines = limiter == null ? null : new Deadlines(time, limitNanos());
     }
 
@@ -168,13 +168,12 @@ final class Layers implements BlockingCall.Counter {
         if (control && reserve != null && reserve.tryAcquirePermission()) {
             return withinRate(reserve, pastBreaker);
         }
-        int permits = permits();
-        int hanging = late.fill(permits) ? late.overdue() : 0;
-        GuardFullException refusal = new GuardFullException(name, permits, hanging, turnover());
+        int hanging = (adaptive == null ? late.fill(permits()) : adaptive.isBlocked()) ? late.overdue() : 0;
+        GuardFullException refusal = new GuardFullException(name, permits(), hanging, turnover());
         if (hanging > 0) {
             breakerLog.fullOfHangingCalls(refusal);
         }
-        throw refused(refusal, hanging > 0, pastBreaker, stamp);
+        throw refused(refusal, hanging > 0 && !late.areAnswered(), pastBreaker, stamp);
     }
 
     /**
@@ -191,7 +190,7 @@ final class Layers implements BlockingCall.Counter {
                 }
                 notifyLayer(breaker, known -> known.onError(elapsed(0, stamp), TimeUnit.NANOSECONDS, seen));
             } else if (hangs) {
-                recordHang(0);
+                recordTimeout(GuardTimeoutException.hanging(name, limit()), 0, true);
             } else {
                 breaker.releasePermission();
             }
@@ -245,8 +244,7 @@ final class Layers implements BlockingCall.Counter {
 
     void succeeded(@Nullable Bulkhead held, long nanos, long stamp, @Nullable Object result) {
         leave(held, nanos);
-        succeeded.increment();
-        silence.end();
+        answered(nanos);
         long mean = meanNanos;
         meanNanos = mean == 0 ? nanos : mean + (nanos - mean) / 16; // an estimate, so lost updates do no harm
         notifyLayer(breaker, known -> known.onResult(elapsed(nanos, stamp), TimeUnit.NANOSECONDS, result));
@@ -259,14 +257,21 @@ final class Layers implements BlockingCall.Counter {
     void failed(@Nullable Bulkhead held, long nanos, long stamp, Throwable failure) {
         leave(held, -1);
         if (isAnswer(failure)) {
-            succeeded.increment();
-            silence.end();
+            answered(nanos);
         } else {
             failed.increment();
         }
         notifyLayer(breaker, known -> known.onError(elapsed(nanos, stamp), TimeUnit.NANOSECONDS, failure));
         notifyLayer(limiter, known -> known.onError(failure));
         notifyLayer(shared.rateLimiter(), known -> known.onError(failure));
+    }
+
+    private void answered(long nanos) {
+        succeeded.increment();
+        silence.end();
+        if (hasDefaultLimit && nanos > limitNanos()) {
+            late.answered(nanos);
+        }
     }
 
     /** Returns whether the failure counts as an answer: the breaker does not record it, and no guard refused. */
@@ -289,22 +294,20 @@ final class Layers implements BlockingCall.Counter {
         GuardTimeoutException failure = ofStream && hasDefaultLimit
                 ? GuardTimeoutException.silentStream(name, limit())
                 : new GuardTimeoutException(name, limit());
-        notifyLayer(
-                breaker,
-                known -> known.onError(elapsed(nanos, stamp), TimeUnit.NANOSECONDS, recordable(known, failure)));
+        recordTimeout(failure, elapsed(nanos, stamp), hasDefaultLimit && shared.breaker() == null);
         notifyLayer(shared.rateLimiter(), known -> known.onError(conventional(failure)));
         notifyLayer(limiter, known -> known.onError(new TimeoutException(failure.getMessage())));
         return failure;
     }
 
     /**
-     * Returns whether a blocking call counts as a failure at the time limit. Otherwise its real outcome counts: in the
-     * application's breaker, and in one that would take a time-out for a success.
+     * Returns whether a blocking call counts as a failure at the time limit. Otherwise its real outcome counts: with
+     * the default limit, in the application's breaker, and in one that would take a time-out for a success.
      */
     @Override
     public boolean countsOverdue() {
         GuardTimeoutException failure = GuardTimeoutException.stillRunning(name, limit());
-        return shared.breaker() == null && !(isAnswer(failure) && isAnswer(conventional(failure)));
+        return !hasDefaultLimit && shared.breaker() == null && !(isAnswer(failure) && isAnswer(conventional(failure)));
     }
 
     @Override
@@ -319,22 +322,15 @@ final class Layers implements BlockingCall.Counter {
     public void overdue() {
         failed.increment();
         GuardTimeoutException failure = GuardTimeoutException.stillRunning(name, limit());
-        notifyLayer(
-                breaker, known -> known.onError(limit().toNanos(), TimeUnit.NANOSECONDS, recordable(known, failure)));
+        recordTimeout(failure, limitNanos(), false);
         notifyLayer(limiter, known -> known.onError(new TimeoutException(failure.getMessage())));
     }
 
     /** A breaker that lists its failures knows the JDK's time-out, and would count the guard's as a success. */
     private Throwable recordable(CircuitBreaker known, GuardTimeoutException failure) {
-        if (shared.breaker() != null) {
-            return conventional(failure);
-        }
         CircuitBreakerConfig config = known.getCircuitBreakerConfig();
-        return config.getRecordExceptionPredicate()
-                        .or(config.getIgnoreExceptionPredicate())
-                        .test(failure)
-                ? failure
-                : new TimeoutException(failure.getMessage());
+        Predicate<Throwable> listed = config.getRecordExceptionPredicate().or(config.getIgnoreExceptionPredicate());
+        return shared.breaker() == null && listed.test(failure) ? failure : conventional(failure);
     }
 
     /**
@@ -360,18 +356,18 @@ final class Layers implements BlockingCall.Counter {
     void givenUp(long nanos, boolean hung) {
         if (hung) {
             failed.increment();
-            recordHang(nanos);
+            recordTimeout(GuardTimeoutException.hanging(name, limit()), nanos, true);
         } else {
             abandoned(null);
         }
     }
 
-    /** Records a time-out. If the breaker's settings take that for a success, it is at least a slow one. */
-    private void recordHang(long nanos) {
+    /** Records a time-out. With {@code atLeastSlow}, a breaker that takes it for a success counts a slow one. */
+    private void recordTimeout(GuardTimeoutException timeout, long nanos, boolean atLeastSlow) {
         notifyLayer(breaker, known -> {
-            Throwable failure = recordable(known, GuardTimeoutException.hanging(name, limit()));
+            Throwable failure = recordable(known, timeout);
             Duration slow = known.getCircuitBreakerConfig().getSlowCallDurationThreshold();
-            known.onError(isAnswer(failure) ? slow.toNanos() + 1 : nanos, TimeUnit.NANOSECONDS, failure);
+            known.onError(atLeastSlow && isAnswer(failure) ? slow.toNanos() + 1 : nanos, TimeUnit.NANOSECONDS, failure);
         });
     }
 

@@ -16,8 +16,10 @@ public abstract class ReactiveAttempt extends CompletableFuture<@Nullable Object
     /** Elements of a stream that were requested and have not arrived. */
     final AtomicLong demand = new AtomicLong();
 
-    /** Runs when a subscriber that had no demand begins to wait again. */
-    volatile Runnable onDemand = () -> {};
+    /** Runs when a subscriber begins to wait again, after it had no demand or has processed an element. */
+    volatile Runnable onWait = () -> {};
+
+    volatile boolean delivering;
 
     /** Creates an attempt that has not subscribed yet. */
     protected ReactiveAttempt() {}
@@ -30,9 +32,15 @@ public abstract class ReactiveAttempt extends CompletableFuture<@Nullable Object
     /** Records a request of a stream's subscriber. While it wants no element, the service is not late. */
     protected final void requested(long elements) {
         if (demand.get() == 0) {
-            onDemand.run();
+            onWait.run();
         }
         demand.updateAndGet(open -> open + elements < open ? Long.MAX_VALUE : open + elements);
+    }
+
+    /** Records whether the subscriber is processing an element. That time is no wait for the service. */
+    protected final void setDelivering(boolean value) {
+        onWait.run(); // first, so that the timer never sees the old beginning of a wait
+        delivering = value;
     }
 
     /** Subscribes. A stream runs the task before it passes on each element. */

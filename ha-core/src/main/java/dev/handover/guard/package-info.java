@@ -5,6 +5,8 @@
  *   other side. With the retry inside, pauses would hold permits.
  * - The time limit does not interrupt the caller's thread, because an interrupt closes a `FileChannel` that the thread
  *   uses.
+ * - The default time limit is a guess, so it does not fail a blocking call whose result is still returned. It
+ *   only marks the call as overdue, which bounds the blocked threads.
  * - A call that its caller gives up is cancelled at once, so its real outcome is never known. Only the silence of
  *   the whole service shows a hang. Letting the call run on would keep connections for callers that have gone.
  * - The breaker uses a monotonic clock. With Resilience4j's wall clock set back by an hour, it would stay open for an

@@ -382,7 +382,7 @@ class GuardTest {
                     .isTrue();
         }
         assertThatThrownBy(() -> guard.call(() -> 1)).isInstanceOf(GuardOpenException.class);
-        time.advance(Duration.ofMillis(2001)); // what is slow
+        time.advance(Duration.ofMillis(60_001)); // what is slow
         assertThatThrownBy(() -> guard.call(() -> 1)).isInstanceOf(GuardOpenException.class);
         time.advance(Duration.ofMillis(2001)); // open for the second time
         for (int i = 0; i < 3; i++) {

@@ -115,7 +115,7 @@ class HangingServiceTest {
         refuse(guard, 100);
         assertThat(failures(guard)).as("so far, it is a burst").isZero();
         time.advance(LIMIT);
-        refuse(guard, 5);
+        refuse(guard, 25);
         assertThat(guard.serviceStatus().state()).isEqualTo(ServiceStatus.State.DOWN);
 
         recovery.complete("late");
@@ -138,7 +138,7 @@ class HangingServiceTest {
         guard.stage(CompletableFuture::new);
         guard.stage(CompletableFuture::new);
         refuse(guard, 100);
-        assertThat(failures(guard)).isEqualTo(3);
+        assertThat(failures(guard)).as("the time-outs of the stages").isEqualTo(2);
     }
 
     @Test

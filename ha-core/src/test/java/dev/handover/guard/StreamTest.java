@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
+import io.github.resilience4j.timelimiter.TimeLimiterConfig;
+import io.github.resilience4j.timelimiter.TimeLimiterRegistry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -73,6 +76,36 @@ class StreamTest {
         time.advance(Duration.ofSeconds(61));
         stream.requested(1);
         assertEndsAtTheLimit(stream);
+    }
+
+    @Test
+    void shouldPauseWhileTheSubscriberProcessesAnElement() {
+        Stream stream = new Stream(builder.build(), Long.MAX_VALUE).deliver(1);
+        stream.setDelivering(true);
+        time.advance(Duration.ofSeconds(61));
+        stream.setDelivering(false);
+        assertEndsAtTheLimit(stream);
+    }
+
+    @Test
+    void shouldPauseTheApplicationsTimeLimiterButNoLimitOfTheWholeStream() {
+        TimeLimiterRegistry limiters = TimeLimiterRegistry.of(Map.of("news", TimeLimiterConfig.ofDefaults()));
+        Stream each = new Stream(
+                builder.in(GuardRegistry.sharing(null, null, limiters, null)).build(), 9);
+        Stream whole = new Stream(
+                Guard.named("all").time(time).timeLimit(Duration.ofSeconds(2)).build(), 9);
+        for (Stream stream : List.of(each, whole)) {
+            stream.onElement.run();
+            stream.setDelivering(true);
+        }
+        time.advance(Duration.ofMillis(2500));
+        assertThat(whole).isCancelled();
+
+        each.setDelivering(false);
+        time.advance(Duration.ofMillis(999));
+        assertThat(each).isNotDone();
+        time.advance(Duration.ofMillis(1));
+        assertThat(each).isCancelled();
     }
 
     @Test

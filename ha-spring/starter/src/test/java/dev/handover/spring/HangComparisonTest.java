@@ -49,8 +49,9 @@ import reactor.core.publisher.Mono;
 
 /**
  * A service on real sockets fills the breaker's window with successes, lets all or most calls hang, and recovers. For
- * each way to call it, plain Resilience4j opens and closes again, and so must a guard. All scenarios run at once, and
- * each step waits for its condition, so a busy machine only takes longer.
+ * each way to call it, plain Resilience4j opens and closes again, and so must a guard, unless its callers give up
+ * while other calls are answered. All scenarios run at once, and each step waits for its condition, so a busy machine
+ * only takes longer.
  */
 @Tag(Tier.SLOW)
 @Timeout(300)
@@ -162,9 +163,6 @@ class HangComparisonTest {
             for (Caller caller : callers) {
                 for (int hangingOfFour : List.of(3, 4)) {
                     Scenario scenario = new Scenario(way, caller, hangingOfFour, settings);
-                    if (scenario.cancelsBesideAnswers()) {
-                        continue;
-                    }
                     for (boolean guarded : List.of(true, false)) {
                         String name = "%s, %s, %s, %d of 4 hang"
                                 .formatted(guarded ? "guard" : "Resilience4j", way, caller, hangingOfFour);
@@ -191,6 +189,18 @@ class HangComparisonTest {
             side.breakers.forEach(one -> one.getEventPublisher().onStateTransition(event -> opened.set(true)));
 
             service.hang(scenario.hangingOfFour);
+            if (guarded && scenario.cancelsBesideAnswers()) {
+                int window = scenario.settings.window;
+                callUntil(
+                        name + ": no given-up call is counted",
+                        scenario,
+                        side,
+                        () -> service.unanswered() >= 2 * window
+                                && side.breakers.stream()
+                                        .anyMatch(one -> one.getState() == CircuitBreaker.State.CLOSED
+                                                && one.getMetrics().getNumberOfSuccessfulCalls() == window));
+                return null;
+            }
             callUntil(name + ": the breaker opens", scenario, side, opened::get);
             if (guarded) {
                 assertThat(service.maxBlocked.get()).isLessThanOrEqualTo(scenario.settings.maxThreads);

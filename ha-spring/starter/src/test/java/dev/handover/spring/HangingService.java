@@ -54,6 +54,11 @@ final class HangingService implements AutoCloseable {
         hangingOfFour = ofFourCalls;
     }
 
+    /** Returns the number of calls that got no answer since the last recovery. */
+    synchronized int unanswered() {
+        return hanging.size();
+    }
+
     /** Drops the connections that hang, as a restart does, and answers all further calls. */
     synchronized void recover() throws IOException {
         hangingOfFour = 0;

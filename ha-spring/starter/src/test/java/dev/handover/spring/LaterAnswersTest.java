@@ -290,6 +290,28 @@ class LaterAnswersTest {
     }
 
     @Test
+    @Tag(Tier.SYSTEM)
+    void shouldLimitTheWaitForAnElementButNotTheSubscribersWork() {
+        runner.run(context -> {
+            Work work = context.getBean(Work.class);
+            CompletableFuture<Integer> stream = work.guardedFlux()
+                    .doOnNext(number -> assertThatThrownBy(() -> work.hanging().block(LONG)) // takes the time limit
+                            .isInstanceOf(GuardTimeoutException.class))
+                    .last()
+                    .toFuture();
+            work.numbers().tryEmitNext(1).orThrow();
+            assertThat(context.getBean(GuardRegistry.class)
+                            .find("guard")
+                            .orElseThrow()
+                            .status()
+                            .failed())
+                    .as("only the subscriber's own call")
+                    .isOne();
+            assertThatThrownBy(() -> Await.get(stream)).hasMessageContaining("2000 ms without an element");
+        });
+    }
+
+    @Test
     void shouldCountWhatBecomesOfAFuture() {
         runner.withUserConfiguration(OwnGuard.class).run(context -> {
             Work work = context.getBean(Work.class);

@@ -107,9 +107,13 @@ final class GuardedPublishers {
                     sink.success(true);
                 }
             }));
+            // Reactor has no doAfterNext, but subscribes to the next time-out after it has passed on an element.
+            Mono<Object> passedOn = Mono.never().doFirst(() -> setDelivering(false));
             parts.accept(Flux.defer(() -> isDone() ? Flux.empty() : call)
                     .doOnRequest(this::requested)
                     .doOnNext(element -> onElement.run())
+                    .doOnNext(element -> setDelivering(true))
+                    .timeout(Mono.never(), element -> passedOn)
                     .doOnComplete(() -> complete(null))
                     .doOnError(this::completeExceptionally)
                     .onErrorComplete()

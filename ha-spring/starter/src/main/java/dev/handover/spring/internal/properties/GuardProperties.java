@@ -21,9 +21,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Settings of a guard, {@code handover.guards.NAME}. What is not set has the default of {@link GuardBuilder}.
  *
- * @param timeLimit Time after which an asynchronous call is given up; 0 for no limit. A blocking call only counts as
- *     a failure then, so its client needs a time-out. The default does not apply with a Resilience4j layer of the
- *     application. A value that you set covers a whole stream, and the default the wait for each element. Default: 2s.
+ * @param timeLimit Time after which an asynchronous call is given up; 0 for no limit. It ends no blocking call, so
+ *     such a client needs a time-out. A value that you set covers a whole stream, and counts a late blocking call as a
+ *     failure. The default covers the wait for each element, and does not apply with a Resilience4j layer of the
+ *     application. Default: 2s.
  * @param interrupts Whether a call that is given up is cancelled, or its thread interrupted.
  * @param controlReserve Number of calls of control traffic that are allowed when the bulkhead is full; 0 for none.
  *     Default: 2.
@@ -69,7 +70,7 @@ public record GuardProperties(
      * @param enabled Whether the guard has a circuit breaker, which refuses calls while too many fail or are slow.
      * @param failureRateThreshold Percentage of failed calls at which the breaker opens. Default: 50.
      * @param slowCallRateThreshold Percentage of slow calls at which the breaker opens. Default: 80.
-     * @param slowCallDurationThreshold Duration from which a call is slow. Default: the time limit.
+     * @param slowCallDurationThreshold Duration from which a call is slow. Default: a time-limit that you set, or 60s.
      * @param slidingWindowSize Number of recent calls from which the rates are computed. Default: 50.
      * @param minimumNumberOfCalls Number of calls before the breaker can open. Default: 10, or the window's size if
      *     that is smaller.
