@@ -127,8 +127,8 @@ public final class Guard {
     /**
      * Makes the call on this thread. The guard never interrupts the caller's thread, because an interrupt would close
      * the file channels and connections in use. So the time limit does not end the call; use {@link #submit} or {@link
-     * #stage} for that. The call counts by its outcome. If it exceeds a limit that you have set, the guard's own breaker
-     * counts a failure at once, and the result is still returned.
+     * #stage} for that. The call counts by its outcome. If it exceeds a limit that you have set, the guard's own
+     * breaker counts a failure at once, and the result is still returned.
      *
      * @throws GuardRefusedException if the call was not made
      * @throws Exception from the call. If the thread is interrupted between two attempts, this is the failure of the
