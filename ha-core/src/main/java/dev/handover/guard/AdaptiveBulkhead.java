@@ -61,9 +61,13 @@ final class AdaptiveBulkhead implements Bulkhead {
         return this;
     }
 
-    /** Returns whether so many calls are overdue that no permit is given. */
+    /**
+     * Returns whether too many calls are overdue for a further permit. As many again may have been given up: those that
+     * have opened the breaker may never end, and would otherwise prevent every probe.
+     */
     boolean isBlocked() {
-        return late != null && late.overdue() >= Math.min(limit, maxOverdue);
+        int bound = Math.min(limit, maxOverdue);
+        return late != null && late.overdueBeyond(bound) >= bound;
     }
 
     /** Records the duration of a call. Calls whose duration says nothing about the called service must be left out. */

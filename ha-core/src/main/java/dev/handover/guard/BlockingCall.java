@@ -26,6 +26,9 @@ final class BlockingCall extends Deadlines.Timed {
     private final Runnable whenOverdue;
     private final AtomicInteger state = new AtomicInteger();
 
+    /** Known after {@link #end}. */
+    boolean wasOverdue;
+
     BlockingCall(Counter layers, Runnable whenOverdue) {
         this.layers = layers;
         this.whenOverdue = whenOverdue;
@@ -34,7 +37,8 @@ final class BlockingCall extends Deadlines.Timed {
     /** Returns whether the outcome still has to be counted. Called once, when the call has ended. */
     boolean end() {
         int before = state.getAndSet(ENDED);
-        if (before != IN_TIME) {
+        wasOverdue = before != IN_TIME;
+        if (wasOverdue) {
             layers.addOverdue(-1);
         }
         return before != COUNTED;

@@ -2,6 +2,7 @@ package dev.handover.guard;
 
 import dev.handover.guard.OutlierDetector.Admission;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -20,14 +21,16 @@ final class Endpoint<T> {
     final T target;
     final Guard guard;
     final AtomicInteger underWay = new AtomicInteger();
+    private final List<Endpoint<T>> group;
     private final OutlierDetector detector;
     private final Time time;
     private final Guard pastBreaker;
     /** When it may next be called as a last resort, although an ejection or its breaker keeps calls away. */
     private final AtomicLong lastResortAt;
 
-    Endpoint(int number, String name, T target, Guard guard, OutlierDetector detector, Time time) {
-        this.number = number;
+    Endpoint(List<Endpoint<T>> group, String name, T target, Guard guard, OutlierDetector detector, Time time) {
+        this.group = group;
+        number = group.size();
         this.name = name;
         this.target = target;
         this.guard = guard;
@@ -35,6 +38,16 @@ final class Endpoint<T> {
         this.time = time;
         pastBreaker = guard.pastBreaker();
         lastResortAt = new AtomicLong(time.nanos());
+    }
+
+    /** Returns whether this endpoint answers late, and no other one is known to do better. */
+    private boolean mayBeLate() {
+        return guard.layers().late.areAnswered()
+                && group.stream().noneMatch(Endpoint::answersInTime);
+    }
+
+    private boolean answersInTime() {
+        return guard.layers().answers() > 0 && !guard.layers().late.areAnswered() && !isKeptAway();
     }
 
     /** Begins a call; null if the endpoint is left out. One of the methods of the returned object must end the call. */
@@ -155,19 +168,18 @@ final class Endpoint<T> {
         }
 
         /**
-         * Counts a call that exceeds the time limit on its caller's thread as a failure, unless the endpoint is known
-         * to answer late. A probe always counts, because one that hangs would prevent further probes.
+         * Counts a call that exceeds the time limit on its caller's thread as a failure, unless all endpoints
+         * answer late. A probe always counts, because one that hangs would prevent further probes.
          */
         void overdue() {
-            if ((probe || !guard.layers().late.areAnswered()) && outcome.compareAndSet(false, true)) {
+            if ((probe || !mayBeLate()) && outcome.compareAndSet(false, true)) {
                 detector.failed(number, probe, "a call is still running after the time limit");
             }
         }
 
         /** Returns whether to report the outcome. With the default time limit, an overdue call's answer counts, too. */
         private boolean counts(boolean answered) {
-            return outcome.compareAndSet(false, true)
-                    || (answered && guard.layers().late.areAnswered());
+            return outcome.compareAndSet(false, true) || (answered && mayBeLate());
         }
 
         void succeeded() {

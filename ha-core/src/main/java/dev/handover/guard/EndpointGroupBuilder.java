@@ -183,7 +183,7 @@ public final class EndpointGroupBuilder<T> {
             guards.accept(guard);
             check(guard);
             endpoints.add(new Endpoint<>(
-                    endpoints.size(),
+                    endpoints,
                     endpoint,
                     Objects.requireNonNull(targets.get(endpoint)),
                     guard.ofEndpoint().build(),

@@ -190,7 +190,7 @@ public final class Guard {
             } else if (layers.shared.breaker() == null) {
                 long nanos = layers.time.nanos() - begin;
                 layers.leave(held, -1);
-                layers.givenUp(nanos, layers.isHang(true));
+                layers.givenUp(nanos, layers.isHang(true) || attempt.wasOverdue && !layers.late.areAnswered());
             } else {
                 layers.failed(held, layers.time.nanos() - begin, stamp, e);
             }

@@ -91,8 +91,9 @@ final class LateCalls {
     }
 
     /** Records that an overdue call was answered after this time. The next answer may take twice as long. */
-    void answered(long nanos) {
-        answersExpectedUntil = time.nanos() + Math.min(2 * nanos, SLOW.toNanos());
+    synchronized void answered(long nanos) {
+        long now = time.nanos();
+        answersExpectedUntil = now + Math.max(answersExpectedUntil - now, Math.min(2 * nanos, SLOW.toNanos()));
     }
 
     /** Returns whether an overdue call was answered recently, so that the service is slow and does not hang. */
@@ -100,9 +101,14 @@ final class LateCalls {
         return answersExpectedUntil - time.nanos() > 0;
     }
 
+    /** Returns the number of overdue calls, without that many of those that were given up. */
+    int overdueBeyond(int givenUpCalls) {
+        return overdueWithPermit.get() + Math.max(0, otherOverdue.get() - givenUpCalls);
+    }
+
     /** Returns whether overdue calls hold at least half of this number of permits. */
     boolean fill(int permits) {
-        int held = overdueWithPermit.get() + Math.max(0, otherOverdue.get() - withoutPermit);
+        int held = overdueBeyond(withoutPermit);
         return held > 0 && 2L * held >= permits;
     }
 }

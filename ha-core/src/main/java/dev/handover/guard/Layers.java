@@ -173,7 +173,8 @@ final class Layers implements BlockingCall.Counter {
         if (hanging > 0) {
             breakerLog.fullOfHangingCalls(refusal);
         }
-        throw refused(refusal, hanging > 0 && !late.areAnswered(), pastBreaker, stamp);
+        boolean hangs = hanging > 0 && (hasDefaultLimit ? !late.areAnswered() : late.fill(permits()));
+        throw refused(refusal, hangs, pastBreaker, stamp);
     }
 
     /**
@@ -313,6 +314,9 @@ final class Layers implements BlockingCall.Counter {
     @Override
     public void addOverdue(int calls) {
         late.overdueWithPermit.addAndGet(calls);
+        if (calls > 0 && hasDefaultLimit && isProbing()) {
+            notifyLayer(breaker, CircuitBreaker::releasePermission); // another call can be a probe meanwhile
+        }
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.handover.guard;
 import static dev.handover.guard.BlockingCallers.HANGS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.handover.Await;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
@@ -99,12 +100,13 @@ class DefaultTimeLimitTest {
     }
 
     @Test
-    void shouldBoundTheThreadsOfAnExecutorInTheSameWay() {
+    void shouldLetAnExecutorRecoverFromOneOutageAndBlockAtMostTwiceAsManyThreads() {
         Guard guard = builder.withoutCircuitBreaker().build();
         ExecutorService threads = Executors.newCachedThreadPool();
         CompletableFuture<String> recovery = new CompletableFuture<>();
         try {
-            for (int i = 0; i < 25; i++) {
+            for (int i = 0; i < 50; i++) {
+                assertThat(guard.get(() -> "tea")).isEqualTo("tea");
                 CompletableFuture<Boolean> begun = new CompletableFuture<>();
                 guard.submit(threads, () -> begun.complete(true) + recovery.join());
                 begun.join();
@@ -164,6 +166,69 @@ class DefaultTimeLimitTest {
         assertThat(guard.status().breaker()).isEqualTo("open");
     }
 
+    @Test
+    void shouldCloseAlthoughOneProbeHangs() {
+        Guard guard = builder.build();
+        breaker(guard).transitionToOpenState();
+        breaker(guard).transitionToHalfOpenState();
+        callers.calls(guard::call, 1, HANGS, 0);
+        callers.calls(guard::call, 25, 10, 100);
+        assertThat(guard.status().breaker()).isEqualTo("closed");
+    }
+
+    @Test
+    void shouldCountOverdueCallsThatTheirCallersInterrupt() {
+        Guard guard = builder.build();
+        for (int i = 0; i < 10; i++) {
+            boolean isAnswered = i % 3 == 0;
+            catchThrowable(() -> guard.call(() -> {
+                if (isAnswered) {
+                    return "tea";
+                }
+                time.advance(Duration.ofSeconds(5));
+                throw new InterruptedException();
+            }));
+        }
+        assertThat(guard.status().breaker()).isEqualTo("open");
+    }
+
+    @Test
+    void shouldNotLetAQuickerLateAnswerShortenThePatience() {
+        Guard guard = builder.build();
+        callers.calls(guard::call, 1, 20_000, 20_000);
+        callers.calls(guard::call, 1, 2100, 2100);
+        callers.calls(guard::call, 190, 20_000, 100);
+        assertThat(breaker(guard).getMetrics().getNumberOfFailedCalls()).isZero();
+    }
+
+    @Test
+    void shouldNotCountRefusalsUnderASetLimitWhileMostPermitsAreFree() {
+        Guard guard = builder.timeLimit(LIMIT)
+                .circuitBreaker(settings -> settings.slidingWindowSize(1000).minimumNumberOfCalls(1000))
+                .build();
+        new Traffic(0, time).peak(call -> callers.call(guard::call, call.millis()));
+        breaker(guard).reset();
+        callers.calls(guard::call, 25, HANGS, 0);
+        time.advance(LIMIT);
+        assertThat(guard.status().limit()).isGreaterThan(50);
+        assertThatThrownBy(() -> guard.run(() -> {})).isInstanceOf(GuardFullException.class);
+        assertThat(breaker(guard).getMetrics().getNumberOfFailedCalls()).isEqualTo(25);
+    }
+
+    @Test
+    void shouldKeepASlowEndpointOutWhileAnotherOneAnswersInTime() throws Exception {
+        try (EndpointGroup<String> group = group(Selection.FAIL_OVER)) {
+            BlockingCallers.Protection protection = task -> group.call(endpoint -> task.call());
+            callers.calls(protection, 5, 20_000, 0);
+            time.advance(LIMIT);
+            assertThat(group.<String>call(endpoint -> endpoint)).isEqualTo("b");
+
+            time.advance(Duration.ofSeconds(1));
+            callers.calls(protection, 1, 2500, 2500);
+            assertThat(group.<String>call(endpoint -> endpoint)).isEqualTo("b");
+        }
+    }
+
     private EndpointGroup<String> group(Selection selection) {
         return EndpointGroup.<String>named("stock")
                 .time(time)
@@ -183,7 +248,7 @@ class DefaultTimeLimitTest {
     }
 
     @Test
-    void shouldLeaveAnEndpointThatHangsAndReturnAfterALateProbe() throws Exception {
+    void shouldLeaveAnEndpointThatHangsAndReturnAfterAProbe() throws Exception {
         try (EndpointGroup<String> group = group(Selection.FAIL_OVER)) {
             BlockingCallers.Protection protection = task -> group.call(endpoint -> task.call());
             callers.calls(protection, 5, HANGS, 0);
@@ -191,7 +256,7 @@ class DefaultTimeLimitTest {
             assertThat(group.<String>call(endpoint -> endpoint)).isEqualTo("b");
 
             time.advance(Duration.ofSeconds(1));
-            callers.calls(protection, 1, 2500, 2500);
+            callers.calls(protection, 1, 100, 100);
             assertThat(group.<String>call(endpoint -> endpoint)).isEqualTo("a");
         }
     }

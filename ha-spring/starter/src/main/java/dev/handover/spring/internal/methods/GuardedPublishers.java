@@ -113,10 +113,10 @@ final class GuardedPublishers {
                     .doOnRequest(this::requested)
                     .doOnNext(element -> onElement.run())
                     .doOnNext(element -> setDelivering(true))
-                    .timeout(Mono.never(), element -> passedOn)
                     .doOnComplete(() -> complete(null))
                     .doOnError(this::completeExceptionally)
                     .onErrorComplete()
+                    .timeout(Mono.never(), element -> passedOn) // would log an error that follows a cancellation
                     .takeUntilOther(givenUp));
         }
     }
