@@ -1,21 +1,19 @@
 package dev.handover.guard;
 
 import dev.handover.guard.OutlierDetector.Admission;
-import dev.handover.logging.Loggers;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * One endpoint of a group: its target and its guard. It reports the outcome of its calls to the group's detector of
  * outliers.
  */
 final class Endpoint<T> {
-    private static final Logger LOG = Loggers.of(EndpointGroup.class);
     private static final long LAST_RESORT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     final int number;
@@ -23,14 +21,16 @@ final class Endpoint<T> {
     final T target;
     final Guard guard;
     final AtomicInteger underWay = new AtomicInteger();
+    private final List<Endpoint<T>> group;
     private final OutlierDetector detector;
     private final Time time;
     private final Guard pastBreaker;
     /** When it may next be called as a last resort, although an ejection or its breaker keeps calls away. */
     private final AtomicLong lastResortAt;
 
-    Endpoint(int number, String name, T target, Guard guard, OutlierDetector detector, Time time) {
-        this.number = number;
+    Endpoint(List<Endpoint<T>> group, String name, T target, Guard guard, OutlierDetector detector, Time time) {
+        this.group = group;
+        number = group.size();
         this.name = name;
         this.target = target;
         this.guard = guard;
@@ -38,6 +38,16 @@ final class Endpoint<T> {
         this.time = time;
         pastBreaker = guard.pastBreaker();
         lastResortAt = new AtomicLong(time.nanos());
+    }
+
+    /** Returns whether this endpoint answers late, and no other one is known to do better. */
+    private boolean mayBeLate() {
+        return guard.layers().late.areAnswered()
+                && group.stream().noneMatch(Endpoint::answersInTime);
+    }
+
+    private boolean answersInTime() {
+        return guard.layers().answers() > 0 && !guard.layers().late.areAnswered() && !isKeptAway();
     }
 
     /** Begins a call; null if the endpoint is left out. One of the methods of the returned object must end the call. */
@@ -127,24 +137,6 @@ final class Endpoint<T> {
                 .ifPresent(CircuitBreaker::reset);
     }
 
-    /** Returns whether the failure is an answer, which shows that the endpoint works. */
-    private boolean isAnswer(Throwable failure) {
-        try {
-            return isIgnored(failure);
-        } catch (Throwable e) { // thrown by the application's predicates
-            LOG.error("{}: a predicate of the circuit breaker failed on {}", guard, failure, e);
-            return false;
-        }
-    }
-
-    private boolean isIgnored(Throwable failure) {
-        return guard.circuitBreaker()
-                .map(CircuitBreaker::getCircuitBreakerConfig)
-                .map(config -> config.getIgnoreExceptionPredicate().test(failure)
-                        || !config.getRecordExceptionPredicate().test(failure))
-                .orElseGet(() -> failure instanceof GuardRefusedException || ClientErrors.includes(failure));
-    }
-
     /** One call, from its beginning to its end. */
     final class Use {
         private final boolean probe;
@@ -175,16 +167,24 @@ final class Endpoint<T> {
             return lastResort ? pastBreaker : guard;
         }
 
-        /** Counts a call that exceeds the time limit on its caller's thread as a failure, while it is still running. */
+        /**
+         * Counts a call that exceeds the time limit on its caller's thread as a failure, unless all endpoints
+         * answer late. A probe always counts, because one that hangs would prevent further probes.
+         */
         void overdue() {
-            if (outcome.compareAndSet(false, true)) {
+            if ((probe || !mayBeLate()) && outcome.compareAndSet(false, true)) {
                 detector.failed(number, probe, "a call is still running after the time limit");
             }
         }
 
+        /** Returns whether to report the outcome. With the default time limit, an overdue call's answer counts, too. */
+        private boolean counts(boolean answered) {
+            return outcome.compareAndSet(false, true) || (answered && mayBeLate());
+        }
+
         void succeeded() {
             underWay.decrementAndGet();
-            if (!outcome.compareAndSet(false, true)) {
+            if (!counts(true)) {
                 return;
             }
             if (probe || lastResort) {
@@ -195,12 +195,13 @@ final class Endpoint<T> {
 
         void failed(Throwable failure) {
             underWay.decrementAndGet();
-            if (!outcome.compareAndSet(false, true)) {
+            boolean answered = guard.layers().isAnswer(failure);
+            if (!counts(answered)) {
                 return;
             }
             if (failure instanceof GuardRefusedException) { // by another guard, within the call
                 detector.abandoned(number, 0, probe);
-            } else if (isAnswer(failure)) {
+            } else if (answered) {
                 if (lastResort) {
                     foundWell();
                 }

@@ -1,6 +1,7 @@
 package dev.handover.guard;
 
 import io.github.resilience4j.bulkhead.Bulkhead;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * blocks at most twice its bulkhead. Any thread.
  */
 final class LateCalls {
+    /** Resilience4j's default duration of a slow call. */
+    static final Duration SLOW = Duration.ofSeconds(60);
+
     /** Overdue calls that keep their permit to the end: blocking ones, and those in the application's bulkhead. */
     final AtomicInteger overdueWithPermit = new AtomicInteger();
 
@@ -29,10 +33,12 @@ final class LateCalls {
 
     private volatile int givenUp;
     private volatile int withoutPermit;
+    private volatile long answersExpectedUntil;
 
     LateCalls(Time time, Consumer<@Nullable Bulkhead> release) {
         this.time = time;
         this.release = release;
+        answersExpectedUntil = time.nanos();
     }
 
     /**
@@ -84,9 +90,25 @@ final class LateCalls {
         return overdueWithPermit.get() + otherOverdue.get();
     }
 
+    /** Records that an overdue call was answered after this time. The next answer may take twice as long. */
+    synchronized void answered(long nanos) {
+        long now = time.nanos();
+        answersExpectedUntil = now + Math.max(answersExpectedUntil - now, Math.min(2 * nanos, SLOW.toNanos()));
+    }
+
+    /** Returns whether an overdue call was answered recently, so that the service is slow and does not hang. */
+    boolean areAnswered() {
+        return answersExpectedUntil - time.nanos() > 0;
+    }
+
+    /** Returns the number of overdue calls, without that many of those that were given up. */
+    int overdueBeyond(int givenUpCalls) {
+        return overdueWithPermit.get() + Math.max(0, otherOverdue.get() - givenUpCalls);
+    }
+
     /** Returns whether overdue calls hold at least half of this number of permits. */
     boolean fill(int permits) {
-        int held = overdueWithPermit.get() + Math.max(0, otherOverdue.get() - withoutPermit);
+        int held = overdueBeyond(withoutPermit);
         return held > 0 && 2L * held >= permits;
     }
 }
