@@ -1,5 +1,6 @@
 package dev.handover.spring;
 
+import dev.handover.Await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -171,8 +172,9 @@ class ActuatorPageIT {
             operator.locator("#go").click();
             that(operator.locator("#outcome")).containsText("Done: b leads epoch", within());
             log.submit("one".getBytes(UTF_8)).get(30, SECONDS);
-            that(row(stranger, "committed"))
-                    .containsText(", applied " + other.status().appliedIndex(), within());
+            Await.until( // the record of the outcome may still raise the index
+                    "the page shows the applied index",
+                    () -> row(stranger, "committed").innerText().contains(", applied " + other.status().appliedIndex()));
             that(stranger.locator("button[data-action]")).hasCount(0); // nobody knows who looks
             assertThat(Collections.frequency(asked, "status.json"))
                     .as("each page asks once, and is told the rest: " + asked)

@@ -63,9 +63,8 @@ class ArchiveRehearsalTest {
                     start(zooKeeper, "a", archive, "--handover.archive.interval=100ms")) {
                 ReplicatedLog words = a.getBean(ReplicatedLog.class);
                 words.submit("one".getBytes(UTF_8)).get(30, SECONDS);
-                long last = words.status().commitIndex();
                 HaNode node = a.getBean(HaNode.class);
-                awaitArchived(node, last);
+                awaitArchived(node);
                 Configuration before = configuration(zooKeeper);
                 ConfigurableApplicationContext b = start(zooKeeper, "b", archive, "--handover.archive.rehearse=true");
                 assertThat(exitCodes).containsExactly(1, 0);
@@ -91,9 +90,8 @@ class ArchiveRehearsalTest {
                 start("a", archive, started -> {}, voters, "--handover.archive.interval=100ms")) {
             ReplicatedLog words = a.getBean(ReplicatedLog.class);
             words.submit("one".getBytes(UTF_8)).get(30, SECONDS);
-            long last = words.status().commitIndex();
             HaNode node = a.getBean(HaNode.class);
-            awaitArchived(node, last);
+            awaitArchived(node);
             start("b", archive, started -> {}, voters, "--handover.archive.rehearse=true");
             assertThat(exitCodes).containsExactly(0);
             assertThat(output)
@@ -102,13 +100,14 @@ class ArchiveRehearsalTest {
         }
     }
 
-    private static void awaitArchived(HaNode node, long index) {
+    /** The log has a barrier, a session, the command, and the record of its outcome. */
+    private static void awaitArchived(HaNode node) {
         Await.until(
                 "archived",
                 () -> node.archiveStatus(WORDS)
                                 .map(ArchiveStatus::archivedIndex)
                                 .orElse(0L)
-                        >= index);
+                        >= 4);
     }
 
     /** An application with elections and groups rehearses beside the instances that do its work. */
