@@ -12,18 +12,18 @@ final class ComparisonMutations {
 
     static final List<NodeMutation> ALL = List.of(
             life("o1-records-come-late", COMPARISON, "record(); // not if", "// not if"),
-            life("o2-transfer-without-record", TRANSFER, "if (hasLastRecord(leading, best))", "if (true)"),
+            of("o2-transfer-without-record", TRANSFER, "if (hasLastRecord(leading, best))", "if (true)"),
             life("o2-stop-without-record", "LeaderRole", "&& !lacksRecord())", ")"),
             life(
                     "o3-rejected-is-applied",
                     OUTCOMES,
                     "return record != null && record.rejects(index);",
                     "return false;"),
-            life("o3-other-build-applies-at-once", COMPARISON, "&& ahead.leaderMark() == mark", ""),
+            of("o3-other-build-applies-at-once", COMPARISON, "&& ahead.leaderMark() == mark", ""),
             life("o3-log-is-not-read-ahead", "RecordFlow", "core.isApplierFull()", "false"),
             life("o4-difference-is-ignored", OUTCOMES, "if (release.mustAgreeWith(record.release()))", "if (false)"),
-            life("o4-snapshot-is-not-taken", "GroupApplier", "if (isWrong() && received", "if (false && received"),
-            life("o5-ready-before-the-check", COMPARISON, "hasPassed = !ofApplication", "hasPassed = true"),
+            of("o4-snapshot-is-not-taken", "GroupApplier", "if (isWrong() && received", "if (false && received"),
+            of("o5-ready-before-the-check", COMPARISON, "hasPassed = !ofApplication", "hasPassed = true"),
             life("o8-start-is-not-archived", "Repair", "source.startingSnapshot()", "0"),
             of("o1-mark-is-not-kept", "GroupApplier", "SessionsCodec.markOf(restored)", "0"),
             of("o3-replay-ends-at-the-snapshot", "SnapshotRestorer", "ahead.readIndex() < last", "false"),

@@ -154,6 +154,10 @@ final class ServiceLife {
     private void happen() {
         Slot slot = any(slots);
         Slot leader = slots.stream().filter(Slot::leads).findAny().orElse(slot);
+        if (leader.isReady() && !isCalm) { // the event then meets commands that have no record yet
+            bookings.submit(leader.pod, any(List.of(MEDIUM, LARGE)), 5);
+            bank.simulator.sleep(Duration.ofMillis(random.nextInt(20)));
+        }
         switch (random.nextInt(12)) {
             case 0, 1, 2 -> replace(random.nextBoolean() ? leader : slot, any(releases));
             case 3, 4 -> kill(random.nextBoolean() ? leader : slot);
