@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * election that was found idle stays idle while it moves. Any thread. Does not block.
  */
 public final class ElectionRuns {
-    /** A move that no longer asks has happened or was given up. So no mover can keep runs from beginning for ever. */
+    /**
+     * A move that no longer asks has happened or was given up. So no mover can keep runs from beginning for ever. A
+     * release need not ask again, because the colour shows whether it is still wanted.
+     */
     private static final long LAPSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long LONGEST_BALANCE_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -146,8 +149,8 @@ public final class ElectionRuns {
     }
 
     private void dropLapsedWaits() {
-        Move over = ofColour.get() == null ? Move.RELEASE : null;
-        waits.values().removeIf(wait -> wait.move == over || environment.nanoTime() - wait.lapseNanos > 0);
+        long now = environment.nanoTime();
+        waits.values().removeIf(wait -> wait.move == Move.RELEASE ? ofColour.get() == null : now - wait.lapseNanos > 0);
     }
 
     /**

@@ -50,6 +50,23 @@ class ElectionRunsTest {
     }
 
     @Test
+    void shouldKeepTheWaitOfAReleaseThatDoesNotAskAgain() throws InterruptedException {
+        ElectionRuns.Run found = tick("billing");
+        ofColour = Move.RELEASE;
+        assertThat(runs.isFinishing()).isTrue();
+        pass(10);
+        ElectionRuns.Run neighbour = tick("poll");
+        found.close();
+        pass(10);
+
+        assertThat(tick("billing")).isNull();
+        neighbour.close();
+        assertThat(runs.isFinishing()).isFalse();
+        ofColour = null;
+        assertThat(tick("billing")).isNotNull();
+    }
+
+    @Test
     void shouldNeitherAwaitNorAdmitTheRunsOfARejectedVersion() {
         tick("billing");
         ofColour = Move.REJECTION;
