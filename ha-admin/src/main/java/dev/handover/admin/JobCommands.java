@@ -85,6 +85,9 @@ final class JobCommands {
                 .with("instance", job.instance())
                 .with("schedule", job.schedule())
                 .with("next", job.nextDue() == null ? null : job.nextDue().truncatedTo(ChronoUnit.SECONDS));
+        if (job.runningSince() != null) {
+            result.with("runningSince", job.runningSince().truncatedTo(ChronoUnit.SECONDS));
+        }
         if (job.paused() != null) {
             result.with("pausedBy", job.paused().user())
                     .with("pausedAt", job.paused().time());

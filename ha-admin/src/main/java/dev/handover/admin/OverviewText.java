@@ -105,6 +105,7 @@ final class OverviewText {
                 .filter(run -> run.text("job").equals(job.text("id")))
                 .forEach(run -> marks.append(run.text("failed").equals("true") ? 'X' : '.'));
         return String.format(Locale.ROOT, "[%10s] %s: %s", marks.reverse(), job.text("id"), job.text("state"))
+                + (job.has("runningSince") ? ", run began " + relative(job, "runningSince") : "")
                 + (job.has("next")
                         ? (job.number("next") < nowMillis ? ", due " : ", next ") + relative(job, "next")
                         : "")

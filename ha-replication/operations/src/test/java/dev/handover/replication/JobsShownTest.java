@@ -1,20 +1,27 @@
 package dev.handover.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import dev.handover.GroupId;
 import dev.handover.jobs.Jobs;
+import dev.handover.jobs.internal.JobBoard;
+import dev.handover.jobs.internal.JobStatus;
 import dev.handover.ops.OpsAccess;
 import dev.handover.ops.OpsVerdict;
 import dev.handover.ops.OpsVerdict.State;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jobs in the verdict and on the page, as an instance without the job sees them. */
 class JobsShownTest {
@@ -97,6 +104,50 @@ class JobsShownTest {
         OpsVerdict verdict = cluster.model("d").currentSnapshot().join().verdict();
         assertThat(verdict.headline()).startsWith("Critical. Job export hangs. ");
         assertThat(verdict.problems().get(0).detail()).contains("ignores its interrupt (on vm-" + runs.get(0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 6, 30})
+    void shouldShowARunThatHangsOnEveryInstance(int periodSeconds) {
+        List<Instant> hangs = new ArrayList<>();
+        for (String name : List.of("a", "b")) {
+            Jobs.recurring(cluster.running.get(name).node(), "export")
+                    .fixedDelay(Duration.ofSeconds(periodSeconds))
+                    .execute(run -> {
+                        if (fails) {
+                            hangs.add(cluster.simulator.world().now());
+                            cluster.simulator.currentProcess().newFuture().join();
+                        }
+                    });
+        }
+        cluster.simulator.sleep(Duration.ofSeconds(15));
+        for (String name : cluster.running.keySet()) {
+            assertThat(export(name).overdue()).as(name).isLessThan(Duration.ofSeconds(1));
+        }
+        fails = true;
+        while (hangs.isEmpty()) {
+            cluster.simulator.sleep(Duration.ofSeconds(1));
+        }
+        cluster.simulator.sleep(Duration.ofSeconds(periodSeconds + 10));
+        cluster.running.keySet().forEach(this::export); // an instance without the job reads when it is asked
+        cluster.simulator.sleep(Duration.ofSeconds(10));
+
+        for (String name : cluster.running.keySet()) {
+            assertThat(export(name).overdue()).as(name).isBetween(Duration.ofSeconds(19), Duration.ofSeconds(22));
+            assertThat(export(name).runningSince()).as(name).isCloseTo(hangs.get(0), within(1, ChronoUnit.SECONDS));
+            assertThat(cluster.model(name).snapshot().overview().get("jobs"))
+                    .anyMatch(job -> job.containsKey("runningSince"));
+        }
+        if (periodSeconds == 1) {
+            cluster.simulator.sleep(Duration.ofMinutes(10));
+            for (String name : cluster.running.keySet()) {
+                assertThat(cluster.verdict(name).headline()).as(name).contains("Job export is overdue");
+            }
+        }
+    }
+
+    private JobStatus export(String name) {
+        return JobBoard.of(cluster.running.get(name).node()).job("export");
     }
 
     @Test

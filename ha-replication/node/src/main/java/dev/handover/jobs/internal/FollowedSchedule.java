@@ -132,15 +132,19 @@ final class FollowedSchedule {
         return seen != null && (leader == null || seen.record().isOf(leader.name())) ? seen : null;
     }
 
-    boolean runsElsewhere() {
+    ScheduleRecord.@Nullable Leader runsElsewhere() {
         RecordView.Seen seen = ofLeader();
-        return seen != null && seen.record().showsRun() && !job.leadership().isVacant();
+        return seen != null && seen.record().showsRun() && !job.leadership().isVacant()
+                ? seen.record().leader()
+                : null;
     }
 
-    /** A run that has become due since the reading is presumed to have begun, if there is a leader. */
+    /** A run that has become due since the reading is presumed to have begun, unless a long one holds it up. */
     private @Nullable Instant recordedDue() {
         RecordView.Seen seen = ofLeader();
-        if (seen == null || plan.isFrequent()) {
+        if (seen != null && seen.record().leader().hasLongRun() && seen.record().next() != null) {
+            return seen.record().next();
+        } else if (seen == null || plan.isFrequent()) {
             return null;
         } else if (!seen.record().progress().isOf(schedule)) {
             return seen.record().next();

@@ -50,7 +50,7 @@ final class ForeignJob {
         views.forEach(view -> view.update(entry.news(), false));
         RunHistory history = RunHistory.NONE;
         String leader = null;
-        boolean runs = false;
+        ScheduleRecord.Leader runs = null;
         String hangsOn = fleet == null ? null : fleet.whereRunHangs(entry.job().id());
         Instant due = null;
         Duration overdue = since == null ? Duration.ZERO : Duration.between(since, now);
@@ -60,13 +60,13 @@ final class ForeignJob {
             history = history.merge(record.history());
             boolean isLed = !isRemoved && members.contains(record.leader().name());
             leader = isLed ? record.leader().name() : leader;
-            runs |= isLed && record.showsRun();
+            runs = isLed && record.showsRun() ? record.leader() : runs;
             hangsOn = fleet == null && isLed && record.leader().lingers() ? leader : hangsOn;
             Instant next = record.next();
             if (isWanted && next != null && (due == null || next.isBefore(due))) {
                 due = next;
                 // A scheduler that does not write here follows another leader, and reports the delay itself.
-                overdue = since != null
+                overdue = since != null || (isLed && record.leader().hasLongRun())
                         ? Duration.between(next, now)
                         : Duration.between(next, isLed ? seen.time() : next);
             }
@@ -79,7 +79,8 @@ final class ForeignJob {
                 job.schedule(),
                 leader,
                 false,
-                runs || hangsOn != null,
+                runs != null || hangsOn != null,
+                runs == null ? null : runs.since(),
                 hangsOn,
                 due,
                 overdue.isNegative() ? Duration.ZERO : overdue,

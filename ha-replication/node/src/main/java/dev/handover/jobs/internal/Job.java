@@ -251,6 +251,7 @@ public final class Job {
 
     private final class Turn {
         final long begunNanos = environment.nanoTime();
+        final Instant begun = environment.now();
         /** Null when the work goes on without its caller. */
         volatile @Nullable Thread thread = Thread.currentThread();
     }
@@ -510,6 +511,11 @@ public final class Job {
         return !isExclusive || turns.isEmpty()
                 ? null
                 : Duration.ofNanos(environment.nanoTime() - turns.get(0).begunNanos);
+    }
+
+    /** Returns when the oldest run in progress on this instance began; null if there is none. */
+    synchronized @Nullable Instant runningSince() {
+        return turns.isEmpty() ? null : turns.get(0).begun;
     }
 
     public Status status() {

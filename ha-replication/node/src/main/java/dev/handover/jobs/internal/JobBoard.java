@@ -19,6 +19,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -160,6 +161,9 @@ public final class JobBoard {
         RunHistory history = job.history();
         CatalogEntry entry = catalog().entries().get(job.id());
         String hangsOn = fleet == null ? null : fleet.whereRunHangs(job.id());
+        var elsewhere = own.stream()
+                .flatMap(runs -> Stream.ofNullable(runs.runsElsewhere()))
+                .findFirst();
         return new JobStatus(
                 job.id(),
                 job.leadership().name(),
@@ -169,7 +173,8 @@ public final class JobBoard {
                         : entry.job().schedule(),
                 job.leadership().leader(),
                 status.leads(),
-                status.runs() || own.stream().anyMatch(ScheduledRuns::runsElsewhere) || hangsOn != null,
+                status.runs() || elsewhere.isPresent() || hangsOn != null,
+                elsewhere.map(ScheduleRecord.Leader::since).orElseGet(job::runningSince),
                 hangsOn,
                 status.nextDue(),
                 status.overdue(),

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param schedule in words
  * @param leader null if there is none, or this instance does not know it
  * @param leads whether this instance does
+ * @param runningSince when the run in progress began; null if there is none, or its leader has not recorded that
  * @param hangsOn the instance on which a run has not returned after the end of its leadership; null if there is none
  * @param overdue for how long a run has been due without beginning; zero if the job is paused or removed
  * @param requested a run that an operator has asked for, and that has not begun
@@ -28,6 +29,7 @@ public record JobStatus(
         @Nullable String leader,
         boolean leads,
         boolean running,
+        @Nullable Instant runningSince,
         @Nullable String hangsOn,
         @Nullable Instant nextDue,
         Duration overdue,

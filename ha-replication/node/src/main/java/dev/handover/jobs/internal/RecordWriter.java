@@ -24,6 +24,9 @@ final class RecordWriter {
     private long writtenNanos;
     private int announcedFailures;
     private long announcedNanos;
+    /** Other instances read again within a minute after they have seen a long run, so the next one is no news. */
+    private long announcedRunNanos;
+
     private boolean hasStored;
 
     RecordWriter(ScheduleStore store, JobControls controls, Environment environment, int failures) {
@@ -45,9 +48,11 @@ final class RecordWriter {
         }
         hasStored = hasStored || (last != null && store.written().getNow(false));
         int failures = Math.min(record.history().failures(), MAX_ANNOUNCED);
-        boolean becomesLong = record.leader().hasLongRun() && last != null && !last.showsRun();
-        boolean isNews = (failures != announcedFailures && hasPassed(announcedNanos, NEWS_PERIOD))
-                || (becomesLong && hasPassed(announcedNanos, RecordView.LONGEST_AGE));
+        boolean becomesLong =
+                record.leader().hasLongRun() && last != null && !last.leader().hasLongRun();
+        boolean announcesRun = becomesLong && hasPassed(announcedRunNanos, RecordView.LONGEST_AGE);
+        boolean isNews = (failures != announcedFailures && hasPassed(announcedNanos, NEWS_PERIOD)) || announcesRun;
+        announcedRunNanos = announcesRun ? environment.nanoTime() : announcedRunNanos;
         boolean isFirstRun = last != null
                 && last.history().runs().isEmpty()
                 && !record.history().runs().isEmpty();
@@ -69,6 +74,9 @@ final class RecordWriter {
         if (record.state() != last.state()
                 || record.leader().lingers() != last.leader().lingers()
                 || record.showsRun() != last.showsRun()
+                || (record.leader().hasLongRun()
+                        && !Objects.equals(
+                                record.leader().since(), last.leader().since()))
                 || !Objects.equals(record.cancelled(), last.cancelled())
                 || !record.progress().request().equals(last.progress().request())) {
             return true;

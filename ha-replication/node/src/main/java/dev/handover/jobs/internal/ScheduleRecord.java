@@ -34,9 +34,16 @@ record ScheduleRecord(
      * @param name empty if it is unknown
      * @param aheadMillis how far its clock is ahead of the store's
      * @param lingers whether its term has ended during a run that has not returned
-     * @param hasLongRun whether a run of a frequent job has been in progress for seconds
+     * @param hasLongRun whether a run has been in progress for seconds, and beyond the next tick
+     * @param since when the run in progress began; null without one, or if a released version has written it
      */
-    record Leader(String name, String version, long aheadMillis, boolean lingers, boolean hasLongRun) {}
+    record Leader(
+            String name,
+            String version,
+            long aheadMillis,
+            boolean lingers,
+            boolean hasLongRun,
+            @Nullable Instant since) {}
 
     enum State {
         /** No run after the position has begun. */
@@ -100,6 +107,7 @@ record ScheduleRecord(
                         + RecordText.line("ahead", leader.aheadMillis)
                         + RecordText.line("lingers", leader.lingers ? true : null)
                         + RecordText.line("long-run", leader.hasLongRun ? true : null)
+                        + RecordText.line("running-since", leader.since)
                         + history.encode()
                         + RecordText.line("nonce", nonce))
                 .getBytes(UTF_8);
@@ -123,7 +131,8 @@ record ScheduleRecord(
                     values.getOrDefault("version", ""),
                     Long.parseLong(values.getOrDefault("ahead", "0")),
                     values.containsKey("lingers"),
-                    values.containsKey("long-run"));
+                    values.containsKey("long-run"),
+                    RecordText.time(values, "running-since"));
             return new ScheduleRecord(
                     values.getOrDefault("owner", ""),
                     leader,

@@ -32,6 +32,9 @@ final class ScheduleTerm {
     /** Up to this period, an interval does not wait for the store. At worst, a successor's first run is early. */
     private static final Duration LONGEST_UNCLAIMED = Duration.ofMinutes(1);
 
+    /** From this time on, a run that holds up the next one is worth a write, and an announcement to other instances. */
+    static final Duration LONG_RUN = Duration.ofSeconds(5);
+
     private static final String OVERTAKEN = "the next one was due before it had a leader and a thread";
 
     /**
@@ -403,7 +406,7 @@ final class ScheduleTerm {
         write(plan.isFrequent() ? ScheduleRecord.State.UNRECORDED : state(isRunning), false);
     }
 
-    /** Lets the record of a frequent job show this run until it ends. */
+    /** Lets the record show this run as a long one until it ends. */
     void show(Tick run) {
         longRun = run;
     }
@@ -436,8 +439,18 @@ final class ScheduleTerm {
         Instant next = plan.isFrequent() || rests ? null : nextDue();
         Instant waiting =
                 next != null && schedule instanceof CronSchedule ? schedule.latest(progress.position(), now()) : null;
+        Instant since = job.runningSince();
+        boolean hasLongRun = longRun != null && longRun.isAtWork();
+        if (state == ScheduleRecord.State.RUNNING) {
+            since = Objects.requireNonNullElse(since, environment.now()); // the claim precedes the run
+        } else if (since != null) { // also a call of the application
+            hasLongRun |= since.plus(LONG_RUN).isBefore(environment.now());
+        }
+        if (hasLongRun && since != null && !rests && (job.isExclusive() || plan.isFixedDelay())) {
+            next = schedule.next(since); // the first tick that it holds up
+        }
         ScheduleRecord.Leader leader = new ScheduleRecord.Leader(
-                job.leadership().self(), job.version(), aheadMillis(), lingers, longRun != null && longRun.isAtWork());
+                job.leadership().self(), job.version(), aheadMillis(), lingers, hasLongRun, since);
         writer.offer(new ScheduleRecord(
                 store.name().own(), leader, state, progress, next, waiting, cancelled, job.history()));
     }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -36,9 +37,6 @@ final class ScheduledRuns implements DueRuns {
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
-    /** From this time on, the run of a frequent job is worth the two writes that the runs of other jobs cost. */
-    private static final long LONG_RUN_SECONDS = 5;
 
     private static final Duration NOTABLE_DELAY = Duration.ofSeconds(10);
 
@@ -187,8 +185,9 @@ final class ScheduledRuns implements DueRuns {
                 : Collections.min(List.of(lateness(), Duration.between(due, environment.now())));
     }
 
-    synchronized boolean runsElsewhere() {
-        return state instanceof Following && followed.runsElsewhere();
+    /** Returns the other instance that has a run in progress; null if none is known to. */
+    synchronized ScheduleRecord.@Nullable Leader runsElsewhere() {
+        return state instanceof Following ? followed.runsElsewhere() : null;
     }
 
     /** Returns whether it is closed, and has nothing left to run or to store. */
@@ -396,10 +395,8 @@ final class ScheduledRuns implements DueRuns {
             LOG.info("{}: makes up for the run of {}, attempt {}", job.name(), tick.due(), tick.attempt());
         }
         CompletableFuture<Claiming> lasts = new CompletableFuture<>();
-        if (plan.isFrequent()) {
-            lasts.thenAccept(same -> environment.timers().execute(() -> showLongRun(same)));
-            environment.timers().completeOnTimeout(lasts, made, LONG_RUN_SECONDS, TimeUnit.SECONDS);
-        }
+        lasts.thenAccept(same -> environment.timers().execute(() -> showLongRun(same)));
+        environment.timers().completeOnTimeout(lasts, made, nanosUntilLong(made), TimeUnit.NANOSECONDS);
         RunPolicy.Ending ending = RunPolicy.Ending.FAILED;
         try {
             runner.work().accept(tick);
@@ -427,6 +424,11 @@ final class ScheduledRuns implements DueRuns {
             }
             end(made, ending);
         }
+    }
+
+    private synchronized long nanosUntilLong(Claiming made) {
+        Duration untilNext = Objects.requireNonNullElse(made.term.untilNext(), Duration.ZERO);
+        return Math.max(ScheduleTerm.LONG_RUN.toNanos(), TimeUnit.NANOSECONDS.convert(untilNext));
     }
 
     private synchronized void showLongRun(Claiming made) {

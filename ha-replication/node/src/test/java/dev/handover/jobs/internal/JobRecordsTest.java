@@ -41,7 +41,13 @@ class JobRecordsTest {
         }
         return new ScheduleRecord(
                 "own",
-                new ScheduleRecord.Leader("a", "", random.nextInt(), random.nextBoolean(), random.nextBoolean()),
+                new ScheduleRecord.Leader(
+                        "a",
+                        "",
+                        random.nextInt(),
+                        random.nextBoolean(),
+                        random.nextBoolean(),
+                        random.nextBoolean() ? TIME : null),
                 ScheduleRecord.State.values()[random.nextInt(4)],
                 new Progress("interval", TIME, random.nextInt(11), TIME, null, new JobAction(text(), TIME).encode()),
                 TIME,

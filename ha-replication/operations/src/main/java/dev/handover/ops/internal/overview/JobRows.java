@@ -36,6 +36,7 @@ public final class JobRows {
                 .with("schedule", job.schedule())
                 .with("level", JobProblems.level(job))
                 .with("state", JobProblems.state(job))
+                .with("runningSince", job.runningSince())
                 .with("next", job.paused() == null ? job.nextDue() : null);
         if (job.paused() != null) {
             row.with("pausedBy", job.paused().user())
