@@ -4,6 +4,7 @@ import dev.handover.Configuration;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.replication.protocol.internal.state.ElectionIds;
+import dev.handover.replication.protocol.internal.state.WriteThroughIds;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,6 +25,9 @@ final class ConfigurationChanges {
     private long requestedUntilNanos = Long.MIN_VALUE;
     /** R20: when the followers were last asked whether they support that level. */
     private long askedNanos = Long.MIN_VALUE / 2;
+
+    /** L6: how many answers the store had given when the last partner began to stop; negative while one stays. */
+    private long answersAtStop = -1;
 
     ConfigurationChanges(
             ReplicaState state,
@@ -51,6 +55,7 @@ final class ConfigurationChanges {
         if (agent.proposal() != null || !state.epochIsDurable()) { // R6: one change at a time
             return;
         }
+        policy.dropStopping(shouldWriteThrough());
         List<ReplicaId> remaining = new ArrayList<>(group.configuration.inSync().size());
         List<FollowerProgress> gone = new ArrayList<>();
         List<String> why = new ArrayList<>();
@@ -85,6 +90,38 @@ final class ConfigurationChanges {
             // R7: commits wait for these members until the removal is stored
             propose(remaining, group.configuration.spare(), "removed " + why);
         }
+    }
+
+    /**
+     * L6: returns whether this leader should do without its stopping partners, and so write through. The database must
+     * have answered since their stops. Otherwise a removal that is stored late would keep the last copy from taking
+     * over.
+     */
+    private boolean shouldWriteThrough() {
+        if (!hasOnlyStoppingPartners()) {
+            answersAtStop = -1;
+        } else if (answersAtStop < 0) {
+            answersAtStop = agent.answers();
+            agent.read();
+        }
+        return answersAtStop >= 0 && agent.answers() > answersAtStop && !state.tableIsAway;
+    }
+
+    private boolean hasOnlyStoppingPartners() {
+        if (state.durability != Durability.WRITE_THROUGH
+                || WriteThroughIds.always(state.self)
+                || group.configuration.minInSync() > 1) {
+            return false;
+        }
+        boolean anyStops = false;
+        for (FollowerProgress follower : group.followers.values()) {
+            boolean stops = state.readiness.isStopping(follower.id);
+            if (!stops && group.configuration.isInSync(follower.id)) {
+                return false;
+            }
+            anyStops |= stops;
+        }
+        return anyStops && !selection.fillsPlace();
     }
 
     /**

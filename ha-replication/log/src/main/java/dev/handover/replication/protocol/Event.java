@@ -204,6 +204,9 @@ public sealed interface Event {
     /** Whether nodes of the other site hold {@link FeatureLevels#SHARED_STATE} back (R20). */
     record OtherSiteOlder(boolean older) implements Hint {}
 
+    /** Whether the archive's table has been failing or silent for some seconds (L6). */
+    record TableAway(boolean away) implements Hint {}
+
     /** Whether a leader must not turn the spare member on, because older releases run (R28). */
     record HoldSpare(boolean held) implements Hint {}
 
@@ -340,6 +343,12 @@ public sealed interface Event {
      * {@link Stop}, which may follow at any time.
      */
     record PrepareStop() implements Event {}
+
+    /**
+     * The replica's process will end, and may be killed at any time. The replica reports that, so that its leader no
+     * longer relies on its copy (L6). Unlike after {@link PrepareStop}, it keeps a leadership, and can take over.
+     */
+    record AnnounceStop() implements Event {}
 
     /** Stops the replica in order. A leader hands over first. {@link Effect.Stopped} reports the end. */
     record Stop() implements Event {}

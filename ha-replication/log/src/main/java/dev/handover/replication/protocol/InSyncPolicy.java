@@ -56,6 +56,9 @@ final class InSyncPolicy {
     /** D11: this leader is to be the only member. */
     private boolean givesWay;
 
+    /** L6: replicas that have announced a stop count as stopped. */
+    private boolean dropsStopping;
+
     InSyncPolicy(ReplicaState state) {
         this.state = state;
     }
@@ -194,6 +197,11 @@ final class InSyncPolicy {
         givesWay = value;
     }
 
+    /** L6: sets whether replicas that have announced a stop are removed, and not admitted. */
+    void dropStopping(boolean value) {
+        dropsStopping = value;
+    }
+
     /** Returns whether the replica answers and acknowledges what it is sent. */
     private boolean responds(FollowerProgress follower) {
         long quiet = state.options.quietNanos() + state.graceNanos(follower.id.node()) / 4;
@@ -237,7 +245,8 @@ final class InSyncPolicy {
         } else if (follower.refused && !state.connected.contains(follower.id.node())) {
             return "refuses connections";
         }
-        return follower.goodbye ? "stopped" : follower.learner ? "is a learner by its own setting" : null;
+        boolean stops = follower.goodbye || dropsStopping && state.readiness.isStopping(follower.id);
+        return stops ? "stopped" : follower.learner ? "is a learner by its own setting" : null;
     }
 
     /** Makes a replica wait before it can return, because it was removed or commits waited for it in vain. */

@@ -37,14 +37,20 @@ final class OrderlyStop {
         if (!state.isStopping()) {
             awaitHeir();
             state.readiness.stops();
-            if (following.restsUnder() != null) {
-                following.wake(state.now); // R21: so that the leader is informed repeatedly
-                roles.settle();
-            }
+            announce();
             LeaderRole leading = roles.leading();
             if (leading != null) {
                 triggers.handOver(leading);
             }
+        }
+    }
+
+    /** L6: lets the other replicas know that this one will end. */
+    void announce() {
+        state.readiness.announceStop();
+        if (following.restsUnder() != null) {
+            following.wake(state.now); // R21: so that the leader is informed repeatedly
+            roles.settle();
         }
     }
 

@@ -210,7 +210,7 @@ final class PeerEvents {
                 leadership.lacksRoom(from, lack);
             }
         } else if (message instanceof Message.Rest question) {
-            if (leadership == null && !state.isStopping()) {
+            if (leadership == null && !state.isStopping() && !state.readiness.hasAnnouncedStop()) {
                 following.rest(from, question, quiescence);
             }
         } else if (message instanceof Message.Readiness readiness) {

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records which replicas could lead at once, as they report it themselves (R18, R23). One that has much to apply would
  * answer no request for a while, and one that is being stopped would soon be gone. A replica that reports nothing is
- * ready; this includes all replicas of older releases. Only the choice of a transfer's target depends on this.
+ * ready; this includes all replicas of older releases. Only the choice of members and of a transfer's target depends on
+ * this.
  */
 final class ReadinessReports {
     private record Said(ReadinessState state, long untilNanos) {}
@@ -18,6 +19,7 @@ final class ReadinessReports {
     private final ReplicaState state;
     private final Map<ReplicaId, Said> said = new TreeMap<>();
     private boolean stopping;
+    private boolean hasAnnouncedStop;
 
     /** The leader to which this replica has last reported, what it reported, and when. */
     private @Nullable NodeId told;
@@ -31,9 +33,14 @@ final class ReadinessReports {
 
     // ---- oneself
 
-    /** This replica is about to be stopped. All connected replicas are informed, because each of them may lead next. */
+    /** This replica is about to be stopped. */
     void stops() {
         stopping = true;
+    }
+
+    /** Informs all connected replicas of a stop, because each of them may lead next. */
+    void announceStop() {
+        hasAnnouncedStop = true;
         for (NodeId peer : state.connected) {
             state.send(peer, new Message.Readiness(ReadinessState.STOPPING, state.applier.appliedIndex()));
         }
@@ -43,8 +50,12 @@ final class ReadinessReports {
         return stopping;
     }
 
+    boolean hasAnnouncedStop() {
+        return hasAnnouncedStop;
+    }
+
     private ReadinessState own() {
-        return stopping
+        return hasAnnouncedStop
                 ? ReadinessState.STOPPING
                 : state.applier.isBehind() ? ReadinessState.APPLYING : ReadinessState.READY;
     }

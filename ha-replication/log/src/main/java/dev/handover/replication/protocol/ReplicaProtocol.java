@@ -144,6 +144,8 @@ public final class ReplicaProtocol {
             state.olderNodesRun = older.run();
         } else if (hint instanceof Event.OtherSiteOlder site) {
             state.otherSiteIsOlder = site.older();
+        } else if (hint instanceof Event.TableAway table) {
+            state.tableIsAway = table.away();
         } else if (hint instanceof Event.HoldSpare hold) {
             state.spare.hold(hold.held());
         } else if (hint instanceof Event.Placement placement) {
@@ -203,6 +205,8 @@ public final class ReplicaProtocol {
             state.preference.ranks(ranks);
         } else if (event instanceof Event.Start) {
             startup.begin();
+        } else if (event instanceof Event.AnnounceStop) {
+            stop.announce();
         } else if (event instanceof Event.PrepareStop) {
             stop.prepare();
         } else if (event instanceof Event.Stop) {

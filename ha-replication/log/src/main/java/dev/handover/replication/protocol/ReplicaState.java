@@ -82,6 +82,9 @@ final class ReplicaState {
     /** R20, W4: a node of the other site cannot read that level, or has not been heard yet. */
     boolean otherSiteIsOlder;
 
+    /** L6: whether a leader could not write through. */
+    boolean tableIsAway;
+
     /** R12: disk and configuration were compared. Nothing is answered before. */
     boolean started;
     /** The replica ends as soon as no other one waits for it. */

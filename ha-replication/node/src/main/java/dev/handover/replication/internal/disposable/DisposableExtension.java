@@ -6,6 +6,7 @@ import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.internal.database.WriteThroughRows;
+import dev.handover.archive.internal.upload.UploadProgress;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.event.HaEvent;
 import dev.handover.internal.Environment;
@@ -478,6 +479,9 @@ public final class DisposableExtension implements NodeExtension {
         /** Null unless the archive is in the database. */
         private final @Nullable WriteWindow window;
 
+        private final @Nullable UploadProgress progress;
+        private boolean isTableAway; // guarded by this
+
         WithState(Replica replica, GroupRegister register, RestartAttempt attempt, @Nullable RowWriter writer) {
             super(replica, register, attempt, writer);
             this.attempt = attempt;
@@ -485,9 +489,8 @@ public final class DisposableExtension implements NodeExtension {
             bound = archive == null ? null : new LossBound(replica, archive);
             lastUpload = archive == null ? null : new UploadAfterFault(replica, register, archive, workers);
             ArchiveSettings table = node.options().persistence().table();
-            window = archive != null && table != null
-                    ? new WriteWindow(replica, archive.progress(replica.group()), table)
-                    : null;
+            progress = archive == null ? null : archive.progress(replica.group());
+            window = progress != null && table != null ? new WriteWindow(replica, progress, table) : null;
         }
 
         @Override
@@ -510,6 +513,21 @@ public final class DisposableExtension implements NodeExtension {
             super.advanceLeaseAndRestart();
             if (lastUpload != null) {
                 lastUpload.advance();
+            }
+            synchronized (this) {
+                if (progress != null && progress.isStoreAway() != isTableAway) {
+                    isTableAway = !isTableAway;
+                    replica.post(new Event.TableAway(isTableAway));
+                }
+            }
+        }
+
+        /** L2: a mark is of no use until the archive has the entries before it. */
+        @Override
+        public void execute(Effect.OfLoneLeader effect) {
+            super.execute(effect);
+            if (progress != null && effect instanceof Effect.LeadsAlone alone) {
+                progress.urge(alone.configuration().lineage(), alone.index());
             }
         }
 

@@ -14,8 +14,9 @@ import dev.handover.replication.internal.threads.ClosingThread;
 import dev.handover.replication.internal.values.DependentParts;
 import dev.handover.replication.internal.values.JobPort;
 import dev.handover.replication.internal.values.LingeringRuns;
-import dev.handover.replication.internal.values.Move.Calls;
 import dev.handover.replication.internal.values.SharedResources;
+import dev.handover.replication.protocol.Durability;
+import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.ReplicaLimit;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -133,11 +134,14 @@ public final class NodeShutdown {
         });
     }
 
-    /** Ends the jobs. While a run finishes, each other group moves when it is idle, except for shared state. */
+    /** Announces the stop, and ends the jobs. While a run finishes, each other group moves when it is idle. */
     private CompletableFuture<?> stopJobs(Collection<Replica> replicas, Predicate<GroupId> groups) {
-        boolean hasRun = node.colours().allRuns().stream().anyMatch(runs -> runs.has(Calls.SCHEDULED));
+        boolean hasRun = node.colours().hasCalls();
         for (Replica replica : replicas) {
-            if (hasRun && groups.test(replica.group()) && replica.hosted() == null) {
+            if (replica.guarantees().durability() == Durability.WRITE_THROUGH) {
+                replica.post(new Event.AnnounceStop()); // L6: the kill may come before the run has ended
+            }
+            if (hasRun && groups.test(replica.group())) {
                 endWork(replica, Duration.ofDays(1)).thenRun(() -> giveAway(replica)); // each part has a shorter limit
             }
         }
@@ -356,7 +360,10 @@ public final class NodeShutdown {
         endWatches();
         try {
             CompletableFuture<?> unlisted = jobs.leave();
-            stopAll(node.replicas(), parts::close); // blue-green holds jobs back until they have ended
+            stopAll(node.replicas(), () -> {
+                node.storeWatch().end(); // without its beats, the wait for a run would count as a pause (R25)
+                parts.close(); // blue-green holds jobs back until they have ended
+            });
             leaveNow(List.copyOf(node.replicas()));
             if (!node.connected().isEmpty()) {
                 // Handling lost connections earlier would delay the other nodes.
@@ -367,6 +374,7 @@ public final class NodeShutdown {
             node.peers().leave();
             closeTransport();
         } finally {
+            node.storeWatch().end();
             node.extensions().beforeThreadsEnd();
             node.threads().end();
             try {
@@ -381,7 +389,6 @@ public final class NodeShutdown {
     private void endWatches() {
         node.drains().close();
         node.extensions().beforeClose();
-        node.storeWatch().end();
     }
 
     private void closeTransport() {
@@ -406,6 +413,7 @@ public final class NodeShutdown {
             return;
         }
         endWatches();
+        node.storeWatch().end();
         node.replicas()
                 .forEach(replica -> replica.shutdown().leaderWork().lease().end());
         node.extensions().beforeThreadsEnd();

@@ -396,7 +396,9 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
                 touch();
             }
         } else if (!shutdown.ended) {
-            if (event instanceof Event.PrepareStop || event instanceof Event.Stop) {
+            if (event instanceof Event.AnnounceStop
+                    || event instanceof Event.PrepareStop
+                    || event instanceof Event.Stop) {
                 stops(node.self());
             }
             take(event);

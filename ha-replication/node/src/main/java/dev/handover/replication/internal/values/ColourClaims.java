@@ -196,6 +196,11 @@ public final class ColourClaims {
         return elections.values();
     }
 
+    /** Returns whether a call is in progress under any election. */
+    public boolean hasCalls() {
+        return allRuns().stream().anyMatch(runs -> runs.has(Move.Calls.ALL));
+    }
+
     /** Forgets a group that the node has left, unless jobs still refer to it. */
     public void left(GroupId group) {
         elections.computeIfPresent(group, (same, runs) -> runs.hasJobs() ? runs : null);

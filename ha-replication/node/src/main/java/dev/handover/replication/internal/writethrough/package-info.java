@@ -1,5 +1,5 @@
 /**
- * Internal: write-through, by the rules L1 to L5 of {@code docs/internals/protocol.md}. A leader that writes through
+ * Internal: write-through, by the rules L1 to L6 of {@code docs/internals/protocol.md}. A leader that writes through
  * commits an entry only when the database has it, and has a short store lease. So its successor loses nothing, and
  * waits only for seconds. No release promises this package.
  *
@@ -9,7 +9,7 @@
  * <ol>
  *   <li><b>Who writes through.</b> {@code settings.Guarantees} decides it for each group: a leader that is the only
  *       member, or with {@code HaNode.Builder.writeThrough} every leader. {@code WriteThroughIds} (module {@code log})
- *       shows the latter in each configuration.
+ *       shows the latter in each configuration. A leader becomes the only member when all others are stopping.
  *   <li><b>A write.</b> In the core, {@code protocol.WriteThrough} asks for a mark in each epoch and for one batch at a
  *       time, and {@code Quorum} commits no further than what is stored. {@code RowWriter} executes these effects.
  *       {@code WriteThroughRows} (module {@code archive}) has the format of the rows.
