@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * continues the schedule. Each run begins at most once, unless the job has a {@linkplain Builder#catchUp catch-up}.
  * After three failed runs in a row, the job moves to another instance. See {@code docs/guides/jobs.md}.
  *
- * <p>The jobs of a node share up to ten daemon threads. When the node is closed, a run has 20 s to finish, or
- * the {@link HaNode.Builder#drainTimeout} if that is set. It is then interrupted.
+ * <p>The jobs of a node share up to ten daemon threads. When the node is closed, a run may finish within the
+ * {@link HaNode.Builder#jobGracePeriod}, by default 20 s. It is then interrupted.
  */
 public final class Jobs {
     private Jobs() {}

@@ -524,7 +524,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      * which ignores its interrupt. Closing twice has no effect. On one of the node's own threads (in a state machine, a
      * listener, or a stage of a future) it begins the closing and returns.
      *
-     * <p>Before those times, the run of a scheduled job has its grace period, by default 20 s.
+     * <p>Before those times, the run of a scheduled job has the {@link Builder#jobGracePeriod}, by default 20 s.
      */
     @Override
     public void close() {

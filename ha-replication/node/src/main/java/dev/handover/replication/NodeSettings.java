@@ -46,7 +46,10 @@ abstract class NodeSettings {
     Duration commandTimeout = Duration.ofSeconds(5);
     Duration sessionTimeout = Duration.ofMinutes(10);
     Duration drainTimeout = Duration.ofSeconds(2);
-    Duration jobGrace = JobPort.DEFAULT_GRACE;
+
+    @Nullable
+    Duration jobGrace;
+
     Duration failureTimeout = Duration.ofMillis(500);
 
     Duration failureCeiling = Duration.ofSeconds(3);
@@ -244,11 +247,19 @@ abstract class NodeSettings {
      * with an {@link dev.handover.OutcomeUnknownException}; too big: a stop takes long when another node does not
      * answer.
      *
-     * <p>It also sets the grace period in which the run of a scheduled job may finish, whose default is 20 s.
+     * <p>A value above 20 s also lengthens the {@link #jobGracePeriod}, unless that is set.
      */
     public HaNode.Builder drainTimeout(Duration value) {
         drainTimeout = value;
-        jobGrace = value;
+        return self();
+    }
+
+    /**
+     * Sets how long {@link HaNode#close} lets the run of a scheduled job finish before it interrupts it; from 1 ms to
+     * 1 day. The default is 20 s, or the {@link #drainTimeout} if that is longer.
+     */
+    public HaNode.Builder jobGracePeriod(Duration value) {
+        jobGrace = Objects.requireNonNull(value, "jobGracePeriod");
         return self();
     }
 
@@ -682,8 +693,9 @@ abstract class NodeSettings {
         // R34: a command must outlast the failover
         Duration ceiling = Collections.min(
                 List.of(failureCeiling, commandTimeout.dividedBy(5).multipliedBy(3)));
+        Duration grace = jobGrace != null ? jobGrace : Collections.max(List.of(JobPort.DEFAULT_GRACE, drainTimeout));
         var timeouts = new NodeOptions.Timeouts(
-                commandTimeout, sessionTimeout, drainTimeout, failureTimeout, ceiling, layout.jobPatience(), jobGrace);
+                commandTimeout, sessionTimeout, drainTimeout, failureTimeout, ceiling, layout.jobPatience(), grace);
         NodeOptions.within("readLeases", layout.readLease(), Duration.ZERO, Duration.ofMinutes(1));
         if (heartbeat != null) {
             NodeOptions.within("heartbeat", heartbeat, Duration.ofNanos(1), Duration.ofDays(30));

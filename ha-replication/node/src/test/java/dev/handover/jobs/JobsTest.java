@@ -338,11 +338,21 @@ class JobsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"18,, finished", "22,, interrupted", "5, PT3S, interrupted", "25, PT30S, finished"})
-    void shouldGiveARunItsGracePeriodAtAStop(int seconds, Duration drainTimeout, String end) {
+    @CsvSource({
+        "18,,, finished",
+        "22,,, interrupted",
+        "18, PT3S,, finished",
+        "25, PT30S,, finished",
+        "5, PT30S, PT3S, interrupted",
+        "50,, PT1M, finished"
+    })
+    void shouldGiveARunItsGracePeriodAtAStop(int seconds, Duration drainTimeout, Duration grace, String end) {
         cluster = InMemoryCluster.simulate(1, 1, () -> command -> new byte[0], node -> {
             if (drainTimeout != null) {
                 node.drainTimeout(drainTimeout);
+            }
+            if (grace != null) {
+                node.jobGracePeriod(grace);
             }
         });
         List<String> ends = beginBatches(seconds);

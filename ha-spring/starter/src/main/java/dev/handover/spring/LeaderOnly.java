@@ -31,11 +31,10 @@ import org.springframework.aot.hint.annotation.Reflective;
  * have these parameters and no others. A long-running method should call {@code Leading.isValid()} between its steps.
  *
  * <p><b>Interrupts.</b> When the application stops, {@code isValid()} becomes false. A method that still runs after
- * {@code handover.drain-timeout}, or after the time for which its scheduler awaits tasks, is interrupted. If
- * neither is set, a scheduled method has 20 s, and any other one 2 s. The stop waits for it before it transfers the
- * leadership. A method is also interrupted when its leadership ends. With a
- * patience, the next leader waits for it. A Spring transaction that is open on its thread then fails at its commit. A
- * blue-green release lets the run of a {@code @Scheduled} method finish instead.
+ * {@code handover.job-grace-period} is interrupted. By default, a scheduled method has 20 s, and any other one 2 s.
+ * Its leadership is transferred when it has ended, while the web server already drains. A method is also interrupted
+ * when its leadership ends. With a patience, the next leader waits for it. A Spring transaction that is open on its
+ * thread then fails at its commit. A blue-green release lets the run of a {@code @Scheduled} method finish instead.
  *
  * <p><b>Asynchronous methods.</b> If a method returns a {@link java.util.concurrent.Future} or
  * {@link java.util.concurrent.CompletionStage}, that is cancelled when the leadership ends. A method that returns a

@@ -99,6 +99,7 @@ final class Deployment implements AutoCloseable {
                         "--handover.failure-timeout=5s",
                         "--handover.store-lease=12s",
                         "--handover.drain-timeout=500ms",
+                        "--handover.job-grace-period=500ms",
                         "--handover.archive.store=file:" + Files.createDirectories(directory.resolve("backup")),
                         "--handover.archive.beside-table=true",
                         "--handover.blue-green.colour=" + colour,

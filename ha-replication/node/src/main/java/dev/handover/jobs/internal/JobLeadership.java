@@ -43,10 +43,10 @@ public final class JobLeadership {
     private static final Duration RESTART_WAIT = Duration.ofMinutes(1);
 
     private static final String CUT = "{}: the stop interrupts a run after its grace period of {}. To let it finish,"
-            + " raise handover.drain-timeout (in plain Java, drainTimeout), and your platform's time for a stop";
+            + " raise handover.job-grace-period (in plain Java, jobGracePeriod), and your platform's time for a stop";
     private static final String OVERLAPS = "A job of '{}' has not returned within {} of its interrupt, and may overlap"
             + " with the next leader's. Let it end on an interrupt or check Leading.isValid() between its steps, or"
-            + " raise handover.drain-timeout (in plain Java, drainTimeout)";
+            + " raise handover.job-grace-period (in plain Java, jobGracePeriod)";
 
     /**
      * The last other leader that this instance has followed.

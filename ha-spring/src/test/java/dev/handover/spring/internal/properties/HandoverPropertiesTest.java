@@ -74,6 +74,7 @@ class HandoverPropertiesTest {
                 "handover.min-in-sync=2",
                 "handover.session-timeout=5m",
                 "handover.drain-timeout=3s",
+                "handover.job-grace-period=7s",
                 "handover.heartbeat=40ms",
                 "handover.read-leases=600ms",
                 "handover.learner=true",
@@ -245,6 +246,8 @@ class HandoverPropertiesTest {
         handover.transport.advertised-host | ""             | is empty
         handover.hand-over-timeout         | 0s             | PT0S is no time to wait
         handover.stop-delay                | -1s            | PT-1S is negative
+        handover.job-grace-period          | 2d             | jobGracePeriod PT48H is not between
+        handover.job-grace-period          | -1s            | PT-1S is no time to wait
         handover.drain-timeout             | -1s            | PT-1S is no time to wait
         handover.session-timeout           | 0s             | PT0S is no time to wait
         handover.heartbeat                 | 0ms            | PT0S is no time to wait

@@ -54,6 +54,7 @@ public record NodeOptions(
         public Timeouts {
             within("failureTimeout", failure, Duration.ofNanos(10), Duration.ofDays(30));
             within("drainTimeout", drain, Duration.ofMillis(1), Duration.ofMinutes(10));
+            within("jobGracePeriod", jobGrace, Duration.ofMillis(1), Duration.ofDays(1));
             if (!jobPatience.isZero()) {
                 within("jobPatience", jobPatience, Duration.ofSeconds(1), Duration.ofMinutes(10));
             }

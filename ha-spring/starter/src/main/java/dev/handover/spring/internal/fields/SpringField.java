@@ -26,7 +26,7 @@ import org.springframework.util.ReflectionUtils;
  */
 public record SpringField<T>(String owner, String name, Class<T> type, String remedy) {
     private static final Logger LOG = Loggers.of(SpringField.class);
-    private static final String SET_DRAIN_TIMEOUT = "Set handover.drain-timeout to the time that jobs need at a stop";
+    private static final String SET_GRACE_PERIOD = "Set handover.job-grace-period to the time that jobs need at a stop";
     private static final String KAFKA_CONTAINER = "org.springframework.kafka.listener.AbstractMessageListenerContainer";
     private static final String EXEMPT_LISTENER =
             "A switch does not see the messages of Kafka listeners. Use a version of Spring that Handover supports";
@@ -35,12 +35,12 @@ public record SpringField<T>(String owner, String name, Class<T> type, String re
             "org.springframework.scheduling.concurrent.ExecutorConfigurationSupport",
             "awaitTerminationMillis",
             Long.class,
-            SET_DRAIN_TIMEOUT);
+            SET_GRACE_PERIOD);
     public static final SpringField<Long> TASK_TERMINATION_MILLIS = new SpringField<>(
             "org.springframework.core.task.SimpleAsyncTaskExecutor",
             "taskTerminationTimeout",
             Long.class,
-            SET_DRAIN_TIMEOUT);
+            SET_GRACE_PERIOD);
     public static final SpringField<Long> JMS_RECEIVE_MILLIS = new SpringField<>(
             "org.springframework.jms.listener.AbstractPollingMessageListenerContainer",
             "receiveTimeout",

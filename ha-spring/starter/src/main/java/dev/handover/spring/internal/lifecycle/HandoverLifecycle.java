@@ -37,15 +37,18 @@ import org.springframework.core.Ordered;
 
 /**
  * Joins groups and elections after everything else has started, when the application is ready. When the application
- * stops, it transfers the leadership first, while the web server still serves. The replicas run until their beans are
- * destroyed, so that requests in progress are answered through the new leader. {@code start} may follow {@code stop},
- * because Spring's tests pause contexts.
+ * stops, it transfers the leadership first, while the web server still serves. A job in progress delays only its own
+ * election: it finishes while Spring stops the web server and the listeners, and {@link RunningJobs} waits for it in a
+ * later phase. The replicas run until their beans are destroyed, so that requests in progress are answered through the
+ * new leader. {@code start} may follow {@code stop}, because Spring's tests pause contexts.
  */
 public final class HandoverLifecycle implements SmartLifecycle, ApplicationListener<ApplicationReadyEvent>, Ordered {
     private static final Logger LOG = Loggers.of(HandoverLifecycle.class);
 
     private static final int MAX_EQUAL_LINES = 3;
     private static final Duration MARGIN = Duration.ofSeconds(2);
+    /** How long the first phase lasts beside a running job. Idle groups move within this time. */
+    private static final long BESIDE_JOB_MILLIS = 250;
 
     private final ApplicationContext context;
     private final Supplier<List<ManagedLog>> logs;
@@ -110,7 +113,7 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
     @Override
     public void start() {
         running = true;
-        grace = JobGracePeriod.of(context, properties.drainTimeout());
+        grace = JobGracePeriod.of(context, properties.jobGracePeriod(), properties.drainTimeout());
         allowTimeToStop();
         if (ready) {
             join();
@@ -122,11 +125,7 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
      * the web server.
      */
     private void allowTimeToStop() {
-        Duration needed = grace.ofRuns()
-                .plus(jobTimeout())
-                .plus(handOverTimeout)
-                .plus(stopDelay)
-                .plus(MARGIN);
+        Duration needed = handOverTimeout.plus(stopDelay).plus(MARGIN);
         Duration usual = Binder.get(context.getEnvironment())
                 .bind(JobGracePeriod.PHASE_TIMEOUT, Duration.class)
                 .orElse(JobGracePeriod.DEFAULT_PHASE_TIMEOUT);
@@ -172,7 +171,6 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
                 .filter(log -> log.joined() != null)
                 .map(log -> log.leadership().patience())
                 .reduce(patience, BinaryOperator.maxBy(Duration::compareTo));
-        allowTimeToStop();
         elections.stream().forEach(election -> LOG.debug("{}", election)); // creates our lazy election bean
         context.publishEvent(new Joined(this));
         jobs.joined().complete(null);
@@ -185,7 +183,9 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
         // After a mere stop, the context may start again.
         boolean closes = context instanceof ConfigurableApplicationContext closing && closing.isClosed();
         RunningJobs.Ends ends = jobs.suspend(grace, jobTimeout());
-        (ready ? handOverAll(ends, closes) : ends.ofAll()).whenComplete((done, failure) -> {
+        CompletableFuture<?> handedOver = ready ? handOverAll(ends, closes) : ends.ofAll();
+        boolean hasCalls = ends.hasCalls() || logs.get().stream().anyMatch(ManagedLog::nodeHasCalls);
+        CompletableFuture<Boolean> stopped = handedOver.handle((done, failure) -> {
             if (failure != null) {
                 LOG.warn(
                         "Not everything was handed over within {} (handover.hand-over-timeout); the stop goes on",
@@ -194,25 +194,36 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
             if (!closes) {
                 jobs.resume();
             }
-            afterDelay(callback);
+            return true;
         });
+        jobs.stopsWith(stopped);
+        CompletableFuture<Boolean> phase = stopped.copy();
+        if (hasCalls) {
+            Timers.SHARED.completeOnTimeout(phase, false, BESIDE_JOB_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        phase.thenRun(() -> afterDelay(callback));
     }
 
-    /** Transfers each group with jobs as soon as they have ended. What jobs may still use is given up last. */
+    /** Transfers each election as soon as its jobs have ended. What jobs may still use is given up last. */
     private CompletableFuture<Void> handOverAll(RunningJobs.Ends ends, boolean closes) {
         List<ManagedLog> all = logs.get();
         ledAtClose = all.stream()
                 .filter(log -> closes && leads(log) && !log.isSharedState())
                 .toList();
-        List<? extends LeadershipSource> candidacies = elections.stream().toList();
         List<CompletableFuture<?>> steps = new ArrayList<>();
-        ends.ofGroups()
-                .forEach((group, end) ->
-                        steps.add(end.thenCompose(idle -> handOver(all, group::equals, List.of(), closes))));
-        Predicate<GroupId> others = group -> !ends.ofGroups().containsKey(group);
+        ends.ofElections().forEach((election, end) -> {
+            if (election instanceof GroupId group) {
+                steps.add(end.thenCompose(idle -> handOver(all, group::equals, List.of(), closes)));
+            }
+        });
+        elections.stream()
+                .forEach(bean -> steps.add(ends.ofElections()
+                        .getOrDefault(bean, CompletableFuture.completedFuture(null))
+                        .thenCompose(idle -> handOver(List.of(), none -> false, List.of(bean), closes))));
+        Predicate<GroupId> others = group -> !ends.ofElections().containsKey(group);
         CompletableFuture<?> allJobs =
                 CompletableFuture.allOf(ends.ofAll(), onNode(all, closes, log -> log.stopJobs(others)));
-        steps.add(allJobs.thenCompose(idle -> handOver(all, others, candidacies, closes)));
+        steps.add(allJobs.thenCompose(idle -> handOver(all, others, List.of(), closes)));
         return CompletableFuture.allOf(steps.toArray(CompletableFuture[]::new));
     }
 

@@ -32,10 +32,13 @@ record JobGracePeriod(Duration ofRuns, Duration ofOtherCalls) {
             "spring.task.scheduling.shutdown.await-termination", "spring.task.execution.shutdown.await-termination");
 
     /**
-     * Returns the longest time that is set for Handover, a scheduler or an executor. If none is, the time-out of a
-     * shutdown phase counts, if that is set.
+     * Returns the period that is set. Otherwise, other calls get the longest time that is set for draining, a scheduler
+     * or an executor, or else for a shutdown phase. These times can only lengthen the default of scheduled runs.
      */
-    static JobGracePeriod of(ApplicationContext context, @Nullable Duration drainTimeout) {
+    static JobGracePeriod of(ApplicationContext context, @Nullable Duration own, @Nullable Duration drainTimeout) {
+        if (own != null) {
+            return new JobGracePeriod(own, own);
+        }
         Binder settings = Binder.get(context.getEnvironment());
         Duration phase = settings.bind(PHASE_TIMEOUT, Duration.class).orElse(null);
         List<Duration> set = new ArrayList<>();
@@ -56,8 +59,9 @@ record JobGracePeriod(Duration ofRuns, Duration ofOtherCalls) {
                     .filter(millis -> millis > 0)
                     .ifPresent(millis -> set.add(Duration.ofMillis(Math.min(millis, Integer.MAX_VALUE))));
         }
-        Duration chosen = set.isEmpty() ? phase : Collections.max(set);
-        return chosen == null ? DEFAULT : new JobGracePeriod(chosen, chosen);
+        Duration ofPhase = Objects.requireNonNullElse(phase, DEFAULT_DRAIN_TIMEOUT);
+        Duration ofCalls = set.isEmpty() ? ofPhase : Collections.max(set);
+        return new JobGracePeriod(Collections.max(List.of(JobPort.DEFAULT_GRACE, ofCalls, ofPhase)), ofCalls);
     }
 
     private static Optional<Long> terminationMillis(Object runner) {

@@ -1,30 +1,38 @@
 package dev.handover.spring.internal.lifecycle;
 
-import dev.handover.GroupId;
 import dev.handover.jobs.internal.JobLeadership;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.replication.GroupLeadership;
 import dev.handover.replication.internal.values.Move;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
 /**
  * The leaderships of {@code @LeaderOnly} methods that this application joins and transfers. A stop ends their calls
- * first, so that they do not overlap with those of the next leader. Any thread.
+ * first, so that they do not overlap with those of the next leader. As a lifecycle, it waits for them before Spring
+ * closes connections and destroys beans, on whichever thread they run. Any thread.
  */
-public final class RunningJobs {
+public final class RunningJobs implements SmartLifecycle {
 
     private final Thread starter = Thread.currentThread();
     private final CompletableFuture<Void> joined = new CompletableFuture<>();
     private final List<JobLeadership> all = new ArrayList<>();
     private boolean suspended;
+    private volatile CompletableFuture<?> stopped = CompletableFuture.completedFuture(null);
 
-    /** The ends of the jobs in one stop. None of the futures fails. */
-    record Ends(Map<GroupId, CompletableFuture<?>> ofGroups, CompletableFuture<?> ofAll) {}
+    /**
+     * The ends of the jobs in one stop. None of the futures fails.
+     *
+     * @param ofElections by the id of a group, or by a source of leadership that is no group
+     * @param hasCalls whether the stop has found a call in progress
+     */
+    record Ends(Map<Object, CompletableFuture<?>> ofElections, CompletableFuture<?> ofAll, boolean hasCalls) {}
 
     public synchronized void add(JobLeadership leadership) {
         all.add(leadership);
@@ -51,7 +59,7 @@ public final class RunningJobs {
      */
     synchronized Ends suspend(JobGracePeriod grace, Duration limit) {
         suspended = true;
-        Map<GroupId, CompletableFuture<?>> ofGroups = new TreeMap<>();
+        Map<Object, CompletableFuture<?>> ofElections = new LinkedHashMap<>();
         List<CompletableFuture<?>> ends = new ArrayList<>();
         List<CompletableFuture<?>> graces = new ArrayList<>();
         CompletableFuture<Boolean> runsEnded = new CompletableFuture<>();
@@ -60,13 +68,15 @@ public final class RunningJobs {
             ends.add(end);
             graces.add(leadership.whenIdle(Move.STOP, grace.ofRuns()));
             graces.add(leadership.whenIdle(Move.TRANSFER, grace.ofOtherCalls()));
-            if (leadership.source() instanceof GroupLeadership group) {
-                ofGroups.merge(group.log().group(), end, (one, other) -> CompletableFuture.allOf(one, other));
-            }
+            LeadershipSource source = leadership.source();
+            Object election =
+                    source instanceof GroupLeadership group ? group.log().group() : source;
+            ofElections.merge(election, end, (one, other) -> CompletableFuture.allOf(one, other));
         }
         // Other calls may be endless. They get more than their own time only while a scheduled run may need them.
         CompletableFuture.allOf(graces.toArray(CompletableFuture[]::new)).thenRun(() -> runsEnded.complete(false));
-        return new Ends(ofGroups, CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)));
+        return new Ends(
+                ofElections, CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)), !runsEnded.isDone());
     }
 
     /** Completes when the present calls under that leadership have ended, or after this time. A stop waits itself. */
@@ -80,5 +90,30 @@ public final class RunningJobs {
     synchronized void resume() {
         suspended = false;
         all.forEach(JobLeadership::resume);
+    }
+
+    /** Sets what {@link #stop} waits for. Each of its steps has a time limit. */
+    void stopsWith(CompletableFuture<?> handedOver) {
+        stopped = handedOver;
+    }
+
+    /** Returns the phase after that of the schedulers. In an earlier one, both waits for a run would add up. */
+    @Override
+    public int getPhase() {
+        return ExecutorConfigurationSupport.DEFAULT_PHASE - 1;
+    }
+
+    @Override
+    public void start() {}
+
+    @Override
+    public boolean isRunning() {
+        return !stopped.isDone();
+    }
+
+    /** Blocks, so that Spring's time-out for a phase does not cut the grace period. */
+    @Override
+    public void stop() {
+        stopped.join();
     }
 }

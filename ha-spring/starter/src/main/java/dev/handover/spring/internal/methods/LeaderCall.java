@@ -180,7 +180,7 @@ final class LeaderCall {
         if (finish(run, failure) == RunResult.Outcome.INTERRUPTED && isInterrupted()) {
             LOG.info(
                     "{}: a run was interrupted, because this instance stops or no longer leads. At a stop, a longer"
-                            + " handover.drain-timeout lets it finish",
+                            + " handover.job-grace-period lets it finish",
                     label());
         }
     }

@@ -85,9 +85,10 @@ import org.springframework.util.unit.DataSize;
  * @param sessionTimeout Time without a command after which the group forgets a session of commands (not of HTTP). It
  *     must be at least four times handover.command-timeout. Clocks that differ by this much end active sessions.
  *     Sessions of dead processes use memory for this long. Default: 10m.
- * @param drainTimeout How long a stop waits, for each group, until the other replicas have everything. Running
- *     LeaderOnly methods are interrupted after this time, unless their scheduler awaits its tasks for longer.
- *     If no such time is set, scheduled methods get 20s. Default: 2s.
+ * @param drainTimeout How long a stop waits, for each group, until the other replicas have everything. It is also
+ *     the default grace period of LeaderOnly methods without a schedule. Default: 2s.
+ * @param jobGracePeriod How long a stop lets a running LeaderOnly method finish before it interrupts it. Default: 20s
+ *     for scheduled methods, or a longer time that is set for draining or for Spring's shutdown. Others get 2s.
  * @param jobPatience How long the instance that runs a job may be silent before another one begins the job, and how
  *     long a stop waits for an interrupted job. The end of a process is noticed at once. With 0,
  *     handover.failure-timeout applies. Default: 10s, but 0 with a second site.
@@ -177,6 +178,7 @@ public record HandoverProperties(
         @DefaultValue Map<String, GuardProperties> guards,
         @Nullable Duration sessionTimeout,
         @Nullable Duration drainTimeout,
+        @Nullable Duration jobGracePeriod,
         @Nullable Duration jobPatience,
         @Nullable Duration heartbeat,
         @Nullable Duration readLeases,
@@ -265,6 +267,7 @@ public record HandoverProperties(
         }
         PropertyValues.checkPositive("handover.session-timeout", sessionTimeout, "10m");
         PropertyValues.checkPositive("handover.drain-timeout", drainTimeout, "2s");
+        PropertyValues.checkPositive("handover.job-grace-period", jobGracePeriod, "20s");
         PropertyValues.checkPositive("handover.heartbeat", heartbeat, "50ms");
         PropertyValues.checkPositive("handover.snapshot-interval", snapshotInterval, "1h");
         if (failureTimeout != null && failureTimeout.compareTo(SHORTEST_FAILURE_TIMEOUT) < 0) {

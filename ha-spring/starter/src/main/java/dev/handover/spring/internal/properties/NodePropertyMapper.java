@@ -54,6 +54,7 @@ public final class NodePropertyMapper {
         ifSet(properties.sessionTimeout(), builder::sessionTimeout);
         ifSet(properties.drainTimeout(), builder::drainTimeout);
         ifSet(properties.failureTimeout(), builder::failureTimeout);
+        ifSet(properties.jobGracePeriod(), builder::jobGracePeriod);
         ifSet(properties.jobPatience(), builder::jobPatience);
         ifSet(properties.storeLease(), builder::storeLease);
         ifSet(properties.heartbeat(), builder::heartbeat);

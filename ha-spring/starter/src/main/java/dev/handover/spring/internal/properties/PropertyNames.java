@@ -21,6 +21,7 @@ public final class PropertyNames {
             Map.entry("sessionTimeout", "handover.session-timeout"),
             Map.entry("drainTimeout", "handover.drain-timeout"),
             Map.entry("failureTimeout", "handover.failure-timeout"),
+            Map.entry("jobGracePeriod", "handover.job-grace-period"),
             Map.entry("jobPatience", "handover.job-patience"),
             Map.entry("heartbeat", "handover.heartbeat"),
             Map.entry("minInSync", "handover.min-in-sync"),

@@ -32,6 +32,7 @@ final class UnusualValues {
             Map.entry("handover.hand-over-timeout", Duration.ofMillis(100)),
             Map.entry("handover.stop-delay", Duration.ofMillis(100)),
             Map.entry("handover.drain-timeout", Duration.ofMillis(50)),
+            Map.entry("handover.job-grace-period", Duration.ofSeconds(1)),
             Map.entry("handover.drills.abort-after", Duration.ofMillis(100)),
             Map.entry("handover.drills.settle", Duration.ofMillis(500)),
             Map.entry("handover.zookeeper.session-timeout", Duration.ofSeconds(1)),

@@ -20,16 +20,22 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 class JobGracePeriodTest {
     @ParameterizedTest
     @CsvSource({
-        ",,,, PT20S",
-        "PT25S,,,, PT25S",
-        ", true, 60s,, PT60S",
-        "PT5S, true, 60s,, PT60S",
-        ", false, 60s,, PT20S",
-        ", true,,, PT30S",
-        ",,, 45s, PT45S",
-        "PT5S,,, 45s, PT5S"
+        ",,,,, 20, 2",
+        ", PT25S,,,, 25, 25",
+        ", PT15S,,,, 20, 15",
+        ",, true, 60s,, 60, 60",
+        ",, true, 5s,, 20, 5",
+        ", PT5S, true, 60s,, 60, 60",
+        ",, false, 60s,, 20, 2",
+        ",, true,,, 30, 30",
+        ",,,, 45s, 45, 45",
+        ",,,, 5s, 20, 5",
+        ", PT5S,,, 45s, 45, 5",
+        "PT3S, PT25S, true, 60s, 45s, 3, 3",
+        "PT90S,,,,, 90, 90"
     })
-    void shouldBeWhatTheApplicationHasSet(Duration drain, String awaits, String period, String phase, Duration grace) {
+    void shouldBeShortenedOnlyByItsOwnProperty(
+            Duration own, Duration drain, String awaits, String period, String phase, int ofRuns, int ofOtherCalls) {
         Map<String, Object> settings = new HashMap<>();
         settings.put("spring.task.scheduling.shutdown.await-termination", awaits);
         settings.put("spring.task.scheduling.shutdown.await-termination-period", period);
@@ -37,8 +43,8 @@ class JobGracePeriodTest {
         try (GenericApplicationContext context = new GenericApplicationContext()) {
             context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("test", settings));
             context.refresh();
-            assertThat(JobGracePeriod.of(context, drain))
-                    .isEqualTo(new JobGracePeriod(grace, grace.toSeconds() == 20 ? Duration.ofSeconds(2) : grace));
+            assertThat(JobGracePeriod.of(context, own, drain))
+                    .isEqualTo(new JobGracePeriod(Duration.ofSeconds(ofRuns), Duration.ofSeconds(ofOtherCalls)));
         }
     }
 
@@ -48,12 +54,14 @@ class JobGracePeriodTest {
         pool.setAwaitTerminationSeconds(40);
         new ApplicationContextRunner()
                 .withBean(ThreadPoolTaskExecutor.class, () -> pool)
-                .run(context ->
-                        assertThat(JobGracePeriod.of(context, null).ofRuns()).hasSeconds(40));
+                .run(context -> assertThat(
+                                JobGracePeriod.of(context, null, null).ofRuns())
+                        .hasSeconds(40));
         new ApplicationContextRunner()
                 .withPropertyValues("spring.task.execution.shutdown.await-termination=true")
-                .run(context ->
-                        assertThat(JobGracePeriod.of(context, null).ofRuns()).hasSeconds(30));
+                .run(context -> assertThat(
+                                JobGracePeriod.of(context, null, null).ofRuns())
+                        .hasSeconds(30));
     }
 
     @Test
@@ -65,8 +73,23 @@ class JobGracePeriodTest {
         for (TaskScheduler scheduler : List.of(pool, simple)) {
             new ApplicationContextRunner()
                     .withBean(TaskScheduler.class, () -> scheduler)
-                    .run(context -> assertThat(JobGracePeriod.of(context, null).ofRuns())
+                    .run(context -> assertThat(
+                                    JobGracePeriod.of(context, null, null).ofRuns())
                             .hasSeconds(40));
         }
+    }
+
+    @Test
+    void shouldNotBeShortenedByAnExecutor() {
+        ThreadPoolTaskExecutor pool = new ThreadPoolTaskExecutor();
+        pool.setAwaitTerminationSeconds(5);
+        new ApplicationContextRunner()
+                .withBean(ThreadPoolTaskExecutor.class, () -> pool)
+                .withPropertyValues(
+                        "spring.task.execution.shutdown.await-termination=true",
+                        "spring.task.execution.shutdown.await-termination-period=5s")
+                .run(context -> assertThat(
+                                JobGracePeriod.of(context, null, null).ofRuns())
+                        .hasSeconds(20));
     }
 }
