@@ -42,8 +42,7 @@ final class Endpoint<T> {
 
     /** Returns whether this endpoint answers late, and no other one is known to do better. */
     private boolean mayBeLate() {
-        return guard.layers().late.areAnswered()
-                && group.stream().noneMatch(Endpoint::answersInTime);
+        return guard.layers().late.areAnswered() && group.stream().noneMatch(Endpoint::answersInTime);
     }
 
     private boolean answersInTime() {

@@ -1,6 +1,5 @@
 package dev.handover.spring;
 
-import dev.handover.Await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +12,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.replication.ReplicatedLog;
@@ -173,8 +173,9 @@ class ActuatorPageIT {
             that(operator.locator("#outcome")).containsText("Done: b leads epoch", within());
             log.submit("one".getBytes(UTF_8)).get(30, SECONDS);
             Await.until( // the record of the outcome may still raise the index
-                    "the page shows the applied index",
-                    () -> row(stranger, "committed").innerText().contains(", applied " + other.status().appliedIndex()));
+                    "the page shows the applied index", () -> row(stranger, "committed")
+                            .innerText()
+                            .contains(", applied " + other.status().appliedIndex()));
             that(stranger.locator("button[data-action]")).hasCount(0); // nobody knows who looks
             assertThat(Collections.frequency(asked, "status.json"))
                     .as("each page asks once, and is told the rest: " + asked)

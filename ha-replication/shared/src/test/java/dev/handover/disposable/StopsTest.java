@@ -9,6 +9,7 @@ import dev.handover.Repetitions;
 import dev.handover.Tier;
 import dev.handover.archive.internal.database.ArchiveTable;
 import dev.handover.disposable.Pods.Pod;
+import dev.handover.event.HaEvent;
 import dev.handover.jobs.Jobs;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -180,6 +181,54 @@ class StopsTest {
         two.get(1).process.kill();
 
         assertNothingIsLost(successor(), "the database was away");
+    }
+
+    @Test
+    void shouldAdmitNoStoppingInstanceAfterTheLeaderHasEnded() {
+        List<Pod> three = pods.start(3);
+        pods.database.latency(Duration.ofMillis(20), Duration.ofMillis(20));
+        List<String> admissions = new ArrayList<>();
+        three.forEach(pod -> pod.node.events().subscribe(event -> {
+            if (event instanceof HaEvent.ConfigurationChanged changed
+                    && changed.group().equals(STATE)
+                    && changed.configuration().reason().startsWith("added")) {
+                admissions.add(changed.configuration().reason());
+            }
+        }));
+
+        carryOut(List.of(
+                new Stop(three.get(0), Run.SHORT, 0, 15_000),
+                new Stop(three.get(1), Run.LONG, 0, 15_000),
+                new Stop(three.get(2), Run.LONG, 0, 15_000)));
+
+        assertThat(admissions).isEmpty();
+        assertNothingIsLost(successor(), "the last two were killed");
+    }
+
+    @Test
+    void shouldHandOverToAnInstanceThatStartsDuringTheRun() {
+        Pod only = pods.start(1).get(0);
+        begin(only, Run.LONG);
+        terminate(only);
+        pods.pass(1);
+        Pod next = pods.start(1).get(0);
+        pods.pass(3);
+
+        assertThat(next.status(STATE).configuration().inSync())
+                .containsExactly(next.status(STATE).self());
+    }
+
+    @Test
+    void shouldLoseNothingOfAGroupThatPrepareCloseLeavesOut() {
+        List<Pod> two = pods.start(2);
+        two.forEach(this::serveRequests);
+        two.forEach(pod -> pod.call(() -> pod.node.prepareClose(ofSeconds(5), group -> !group.equals(STATE))));
+        pods.pass(3);
+        hasKilled = true;
+        two.forEach(pod -> pod.process.kill());
+
+        assertThat(failures).isEmpty();
+        assertNothingIsLost(successor(), "both were killed before they closed");
     }
 
     @Test

@@ -104,7 +104,8 @@ final class ConfigurationChanges {
             answersAtStop = agent.answers();
             agent.read();
         }
-        return answersAtStop >= 0 && agent.answers() > answersAtStop && !state.tableIsAway;
+        boolean isAlone = group.configuration.inSync().size() == 1; // it removes no member, and only admits none
+        return answersAtStop >= 0 && (isAlone || agent.answers() > answersAtStop) && !state.tableIsAway;
     }
 
     private boolean hasOnlyStoppingPartners() {

@@ -52,7 +52,9 @@ final class RecordWriter {
                 record.leader().hasLongRun() && last != null && !last.leader().hasLongRun();
         boolean announcesRun = becomesLong && hasPassed(announcedRunNanos, RecordView.LONGEST_AGE);
         boolean isNews = (failures != announcedFailures && hasPassed(announcedNanos, NEWS_PERIOD)) || announcesRun;
-        announcedRunNanos = announcesRun ? environment.nanoTime() : announcedRunNanos;
+        if (announcesRun || (isNews && !record.leader().hasLongRun())) { // a quiet record is read again only rarely
+            announcedRunNanos = announcesRun ? environment.nanoTime() : 0;
+        }
         boolean isFirstRun = last != null
                 && last.history().runs().isEmpty()
                 && !record.history().runs().isEmpty();

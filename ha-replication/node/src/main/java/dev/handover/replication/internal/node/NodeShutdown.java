@@ -138,15 +138,20 @@ public final class NodeShutdown {
     private CompletableFuture<?> stopJobs(Collection<Replica> replicas, Predicate<GroupId> groups) {
         boolean hasRun = node.colours().hasCalls();
         for (Replica replica : replicas) {
-            if (replica.guarantees().durability() == Durability.WRITE_THROUGH) {
-                replica.post(new Event.AnnounceStop()); // L6: the kill may come before the run has ended
-            }
+            announceStop(replica);
             if (hasRun && groups.test(replica.group())) {
                 endWork(replica, Duration.ofDays(1)).thenRun(() -> giveAway(replica)); // each part has a shorter limit
             }
         }
         Stream<GroupId> leaving = replicas.stream().map(Replica::group).filter(groups);
         return CompletableFuture.allOf(leaving.map(jobs::stop).toArray(CompletableFuture[]::new));
+    }
+
+    /** L6: the kill may come before the jobs have ended, and before the node is closed. */
+    private static void announceStop(Replica replica) {
+        if (replica.guarantees().durability() == Durability.WRITE_THROUGH) {
+            replica.post(new Event.AnnounceStop());
+        }
     }
 
     /** Ends the deliveries, tasks and jobs of a replica. Completes when they have ended, or after this time. */
@@ -160,9 +165,13 @@ public final class NodeShutdown {
     private void giveAway(Replica replica) {
         if (!replica.guarantees().hasState()) {
             node.loop().tryRun(() -> replica.shutdown().prepareStop(new CompletableFuture<>(), 0));
-        } else if (replica.status().role().leads()
-                && !ReplicaLimits.heirs(replica.status()).isEmpty()) {
-            replica.calls().leadershipTransfers().ask(null); // after a failure, the stop tries again
+        } else if (replica.endReason() == null && node.colours().hasCalls()) {
+            if (replica.status().role().leads()
+                    && !ReplicaLimits.heirs(replica.status()).isEmpty()) {
+                replica.calls().leadershipTransfers().ask(null);
+            }
+            // L6: an heir may still join, and this leader would then count itself as a copy that stays.
+            environment.timers().after(1, TimeUnit.SECONDS, () -> giveAway(replica));
         }
     }
 
@@ -292,6 +301,7 @@ public final class NodeShutdown {
     public CompletableFuture<Void> prepareClose(Duration timeout, Predicate<GroupId> groups) {
         List<CompletableFuture<Void>> all = new ArrayList<>();
         for (Replica replica : node.replicas()) {
+            announceStop(replica);
             if (!groups.test(replica.group())) {
                 continue;
             }

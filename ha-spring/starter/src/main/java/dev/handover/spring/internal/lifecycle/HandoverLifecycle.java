@@ -183,7 +183,10 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
         // After a mere stop, the context may start again.
         boolean closes = context instanceof ConfigurableApplicationContext closing && closing.isClosed();
         RunningJobs.Ends ends = jobs.suspend(grace, jobTimeout());
-        CompletableFuture<?> handedOver = ready ? handOverAll(ends, closes) : ends.ofAll();
+        CompletableFuture<?> handedOver = ready
+                ? handOverAll(ends, closes)
+                : CompletableFuture.allOf( // only announces the stop, because the shared state may be in use already
+                        ends.ofAll(), onNode(logs.get(), closes, log -> log.stopJobs(none -> false)));
         boolean hasCalls = ends.hasCalls() || logs.get().stream().anyMatch(ManagedLog::nodeHasCalls);
         CompletableFuture<Boolean> stopped = handedOver.handle((done, failure) -> {
             if (failure != null) {
