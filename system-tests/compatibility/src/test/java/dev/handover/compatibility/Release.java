@@ -67,7 +67,7 @@ record Release(String name) {
             return directories
                     .filter(Files::isDirectory)
                     .map(directory -> new Release(directory.getFileName().toString()))
-                    .sorted(Comparator.comparing(Release::name))
+                    .sorted(Comparator.comparingInt(Release::preview))
                     .toList();
         }
     }
@@ -137,19 +137,21 @@ record Release(String name) {
     }
 
     private static List<Release> since(int preview, List<Release> releases) {
-        return releases.stream()
-                .filter(release -> Integer.parseInt(release.name.substring("preview-".length())) >= preview)
-                .toList();
+        return releases.stream().filter(release -> release.preview() >= preview).toList();
+    }
+
+    private int preview() {
+        return Integer.parseInt(name.substring("preview-".length()));
     }
 
     /** Returns whether it records the cluster's id and restores, as the releases from preview 8 on do. */
     boolean hasClusterHistory() {
-        return name.compareTo("preview-8") >= 0;
+        return preview() >= 8;
     }
 
     /** Returns whether a new instance stores how long it has waited, as in the releases from preview 9 on. */
     boolean hasRestartWaits() {
-        return !since(9, List.of(this)).isEmpty();
+        return preview() >= 9;
     }
 
     Api api() throws IOException {
