@@ -16,6 +16,7 @@ final class ReleasedLibraries implements AutoCloseable {
             Instance.class.getName(),
             SiteInstance.class.getName(),
             DatabaseInstance.class.getName(),
+            ValidatingInstance.class.getName(),
             Await.class.getName());
 
     private final URLClassLoader classes;
@@ -46,6 +47,22 @@ final class ReleasedLibraries implements AutoCloseable {
                 classes.loadClass(DatabaseNode.class.getName()).getDeclaredConstructor(DataSource.class, Path.class);
         constructor.setAccessible(true);
         return (DatabaseInstance) constructor.newInstance(database, directory);
+    }
+
+    ValidatingInstance startValidating(String name, String zooKeeper, Path directory, int minimum)
+            throws ReflectiveOperationException {
+        var constructor = classes.loadClass(ValidatingNode.class.getName())
+                .getDeclaredConstructor(String.class, String.class, Path.class, int.class);
+        constructor.setAccessible(true);
+        return (ValidatingInstance) constructor.newInstance(name, zooKeeper, directory, minimum);
+    }
+
+    ValidatingInstance startValidating(DataSource database, Path directory, int minimum)
+            throws ReflectiveOperationException {
+        var constructor = classes.loadClass(ValidatingNode.class.getName())
+                .getDeclaredConstructor(DataSource.class, Path.class, int.class);
+        constructor.setAccessible(true);
+        return (ValidatingInstance) constructor.newInstance(database, directory, minimum);
     }
 
     /** The level that a group reaches by itself when all of its nodes are of this release. */
