@@ -3,7 +3,6 @@ package dev.handover.guard;
 import static dev.handover.guard.BlockingCallers.HANGS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.handover.Await;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
@@ -180,14 +179,15 @@ class DefaultTimeLimitTest {
     void shouldCountOverdueCallsThatTheirCallersInterrupt() {
         Guard guard = builder.build();
         for (int i = 0; i < 10; i++) {
-            boolean isAnswered = i % 3 == 0;
-            catchThrowable(() -> guard.call(() -> {
-                if (isAnswered) {
-                    return "tea";
-                }
-                time.advance(Duration.ofSeconds(5));
-                throw new InterruptedException();
-            }));
+            if (i % 3 == 0) {
+                assertThat(guard.get(() -> "tea")).isEqualTo("tea");
+            } else {
+                assertThatThrownBy(() -> guard.call(() -> {
+                            time.advance(Duration.ofSeconds(5));
+                            throw new InterruptedException();
+                        }))
+                        .isInstanceOf(InterruptedException.class);
+            }
         }
         assertThat(guard.status().breaker()).isEqualTo("open");
     }
