@@ -320,7 +320,7 @@ public final class AnswerComparison {
                 || leader == null
                 || leader.equals(replica.self().node())) {
             settle(standing);
-        } else if (standing.followsOtherSite() || !takesPart(replica.node().memberOf(leader))) {
+        } else if (standing.followsOtherSite() || givesNoRulings(leader)) {
             obey(new Ruling(startedNanos, results.index(), true, "", "", List.of()), standing);
         } else {
             if (!results.isReplaying()) {
@@ -328,6 +328,12 @@ public final class AnswerComparison {
             }
             replica.send(leader, report().encode());
         }
+    }
+
+    /** O5: a leader that is not announced has probably ended, so it does not let a replay count as checked. */
+    private boolean givesNoRulings(NodeId leader) {
+        Member member = replica.node().memberOf(leader);
+        return member == null ? hasPassed : !takesPart(member);
     }
 
     private @Nullable Judge judge() {
