@@ -1,5 +1,6 @@
 package dev.handover.spring;
 
+import dev.handover.election.LeaderElection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
@@ -165,6 +166,10 @@ class ElectionMovesTest {
                         for (var group : second.getBean(HaNode.class).groups()) {
                             Memory.inSync(
                                     second.getBean(HaNode.class).log(group).orElseThrow());
+                        }
+                        if (election == Election.CURATOR) {
+                            LeaderElection ofFirst = first.getBean(LeaderElection.class);
+                            Await.until("both are candidates", () -> ofFirst.candidates().size() == 2);
                         }
                         story.tell(first, second);
                     })
