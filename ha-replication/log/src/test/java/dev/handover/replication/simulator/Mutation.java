@@ -496,7 +496,7 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "r15-leads-on",
                     "goes on leading without room on its disk while others have some",
                     "TransferTriggers.java",
-                    "return full ? \"the own disk has no room\" : null;",
+                    "return full ? NO_ROOM : null;",
                     "return null;"),
             new Mutation(
                     "R15",
