@@ -294,9 +294,14 @@ public final class AnswerComparison {
         } else if (!isSettled && nowNanos - exchangedNanos >= (isHurried ? MIN_PAUSE_NANOS : intervalNanos)) {
             exchangedNanos = nowNanos;
             isHurried = false;
-            replica.node().applier().run(this::exchange);
+            replica.node().applier().run(this::exchangeAndRecord);
         }
         wasSettled = isSettled;
+    }
+
+    private void exchangeAndRecord() {
+        exchange();
+        record(); // not if it was dismissed, because its outcomes would then stop the replicas that are right
     }
 
     private void exchange() {
@@ -315,7 +320,6 @@ public final class AnswerComparison {
         Judge judging = judge();
         if (judging != null) {
             obey(judging.review(report()), standing);
-            record(); // not if it was dismissed, because its outcomes would then stop the replicas that are right
         } else if (owner.hasEnded()
                 || leader == null
                 || leader.equals(replica.self().node())) {
