@@ -158,7 +158,6 @@ public final class Outcomes {
         String dispute = release.dispute(
                 replica.self().node(), results.hasRejected(index), index, record.release(), record.leader());
         if (release.mustAgreeWith(record.release())) {
-            report(record, index, index);
             difference = dispute + record.release().remedy(replica.group(), true);
             throw new ReplicaFaultedException(difference);
         }
@@ -173,7 +172,7 @@ public final class Outcomes {
     private void answersDiffer(OutcomeRecord record) {
         MachineRelease other = record.release();
         if (release.declared().equals(other.declared()) && release.mustAgreeWith(other)) {
-            report(record, record.first(), record.last());
+            report(record);
             if (!release.isSameAs(other)) {
                 replica.node()
                         .wantedVersions()
@@ -182,15 +181,15 @@ public final class Outcomes {
         }
     }
 
-    private void report(OutcomeRecord record, long first, long last) {
+    private void report(OutcomeRecord record) {
         if (replica.environment().nanoTime() - reportedNanos >= REPEAT_NANOS) {
             reportedNanos = replica.environment().nanoTime();
             replica.publish(new HaEvent.ReplicasDiffer(
                     replica.environment().now(),
                     replica.self().node(),
                     replica.group(),
-                    first,
-                    last,
+                    record.first(),
+                    record.last(),
                     record.leader(),
                     HaEvent.Difference.ANSWERS));
         }
