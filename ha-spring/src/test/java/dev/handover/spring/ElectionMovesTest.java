@@ -1,11 +1,11 @@
 package dev.handover.spring;
 
-import dev.handover.election.LeaderElection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.handover.Await;
 import dev.handover.Tier;
+import dev.handover.election.LeaderElection;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.leadership.LeadershipSource;
@@ -169,7 +169,9 @@ class ElectionMovesTest {
                         }
                         if (election == Election.CURATOR) {
                             LeaderElection ofFirst = first.getBean(LeaderElection.class);
-                            Await.until("both are candidates", () -> ofFirst.candidates().size() == 2);
+                            Await.until(
+                                    "both are candidates",
+                                    () -> ofFirst.candidates().size() == 2);
                         }
                         story.tell(first, second);
                     })

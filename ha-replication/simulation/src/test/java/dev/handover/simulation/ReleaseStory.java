@@ -79,7 +79,9 @@ enum ReleaseStory {
             next.snapshot();
             next.trickle(1);
             old.restart("1", LIMIT).ready().hasEverything();
-            assertThat(bank.hasFoundADifference()).as("an alarm that would outlast the remedy").isFalse();
+            assertThat(bank.hasFoundADifference())
+                    .as("an alarm that would outlast the remedy")
+                    .isFalse();
         }
     },
     OPERATOR_ACCEPTS_THE_CORRECTED_RELEASE {
