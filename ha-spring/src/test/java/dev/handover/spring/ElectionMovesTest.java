@@ -167,7 +167,7 @@ class ElectionMovesTest {
                             Memory.inSync(
                                     second.getBean(HaNode.class).log(group).orElseThrow());
                         }
-                        if (election == Election.CURATOR) {
+                        if (election == Election.CURATOR && secondColour.equals("blue")) {
                             LeaderElection ofFirst = first.getBean(LeaderElection.class);
                             Await.until(
                                     "both are candidates",

@@ -24,7 +24,7 @@ final class ComparisonMutations {
             life("o4-difference-is-ignored", OUTCOMES, "if (release.mustAgreeWith(record.release()))", "if (false)"),
             of("o4-snapshot-is-not-taken", "GroupApplier", "if (isWrong() && received", "if (false && received"),
             of("o5-ready-before-the-check", COMPARISON, "hasPassed = !ofApplication", "hasPassed = true"),
-            life("o8-start-is-not-archived", "Repair", "source.startingSnapshot()", "0"),
+            of("o8-start-is-not-archived", "Repair", "source.startingSnapshot()", "0"),
             of("o1-mark-is-not-kept", "GroupApplier", "SessionsCodec.markOf(restored)", "0"),
             of("o3-replay-ends-at-the-snapshot", "SnapshotRestorer", "ahead.readIndex() < last", "false"),
             of("o6-snapshot-before-the-check", COMPARISON, "outcomes.checkedIndex() >= index", "true"),

@@ -300,13 +300,13 @@ enum ReleaseStory {
     STRICTER_RELEASE_STARTS_ALONE {
         @Override
         void play(Bank bank) {
-            Pod old = bank.start("a", "1").ready();
-            old.book(LARGE);
-            old.restart("2", LIMIT)
-                    .neverReady("first run release 1@")
-                    .restart("1")
-                    .ready()
-                    .hasEverything();
+            Pod pod = bank.start("a", "1").ready();
+            pod.book(LARGE);
+            pod = pod.restart("2", LIMIT).neverReady("first run release 1@");
+            pod = pod.restart("1").ready();
+            pod.hasEverything();
+            pod.snapshot();
+            pod.restart("2", LIMIT).ready().hasEverything();
         }
     },
     RELEASE_WITH_OTHER_ANSWERS_STARTS_ALONE {
