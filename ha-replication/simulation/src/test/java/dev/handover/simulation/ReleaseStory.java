@@ -3,6 +3,7 @@ package dev.handover.simulation;
 import static dev.handover.simulation.Bank.LARGE;
 import static dev.handover.simulation.Bank.SMALL;
 import static dev.handover.simulation.Bank.Trait.ACCEPTS;
+import static dev.handover.simulation.Bank.Trait.BULKY_STATE;
 import static dev.handover.simulation.Bank.Trait.DECLARED;
 import static dev.handover.simulation.Bank.Trait.FEE;
 import static dev.handover.simulation.Bank.Trait.LIMIT;
@@ -297,13 +298,17 @@ enum ReleaseStory {
             old.hasEverything();
         }
     },
+    /** The second snapshot follows too little log to be archived for its size. */
     STRICTER_RELEASE_STARTS_ALONE {
         @Override
         void play(Bank bank) {
-            Pod pod = bank.start("a", "1").ready();
+            Pod pod = bank.start("a", "1", BULKY_STATE).ready();
+            pod.trickle(1);
+            pod.snapshot();
+            pod.trickle(2);
             pod.book(LARGE);
             pod = pod.restart("2", LIMIT).neverReady("first run release 1@");
-            pod = pod.restart("1").ready();
+            pod = pod.restart("1", BULKY_STATE).ready();
             pod.hasEverything();
             pod.snapshot();
             pod.restart("2", LIMIT).ready().hasEverything();
