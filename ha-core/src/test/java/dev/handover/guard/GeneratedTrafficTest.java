@@ -137,7 +137,7 @@ class GeneratedTrafficTest {
         return traffic;
     }
 
-    /** Makes a blocking call on both sides. Resilience4j has no time limit for it. One in so many calls hangs. */
+    /** Makes a blocking call on both sides. Resilience4j has no time limit for it. Some calls can hang. */
     private void block(Call call, int oneIn) {
         ToIntFunction<BlockingCallers> millis =
                 side -> (side.admitted + 1) % oneIn == 0 ? BlockingCallers.HANGS : call.millis();

@@ -56,7 +56,7 @@ final class RecordFlow {
             obstacle = now;
             steps.step(now);
         }
-        // O3: the core passes on no further entries while so many are held, and the record may be among them.
+        // O3: the core passes on no further entries while the applier is full, and the record may be among them.
         if (!isFetching && core.isApplierFull() && index >= core.firstIndex() && index <= core.commitIndex()) {
             isFetching = true;
             effects.execute(List.of(new Effect.Fetch(READ_AHEAD, index, core.commitIndex(), READ_BYTES)));
