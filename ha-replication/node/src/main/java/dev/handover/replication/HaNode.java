@@ -12,15 +12,10 @@ import dev.handover.coordination.VoterStatus;
 import dev.handover.event.EventBus;
 import dev.handover.internal.Mutex;
 import dev.handover.replication.internal.HostedStateMachine;
-import dev.handover.replication.internal.NodeColours;
-import dev.handover.replication.internal.NodeEnvironments;
-import dev.handover.replication.internal.NodeJobPorts;
-import dev.handover.replication.internal.NodeParts;
-import dev.handover.replication.internal.NodeVetoes;
-import dev.handover.replication.internal.OpsChannels;
 import dev.handover.replication.internal.context.AnswerObserver;
 import dev.handover.replication.internal.extensions.ArchiveExtension;
 import dev.handover.replication.internal.extensions.ContinuityExtension;
+import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.internal.outbox.OutboxParts;
 import dev.handover.replication.internal.replica.LeaderContact;
@@ -75,12 +70,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HaNode implements AutoCloseable, Continuity.Source {
     static {
-        OpsChannels.install(node -> node.runtime.peers().operations());
-        NodeVetoes.install(node -> node.runtime.vetoes(), node -> node.runtime.wantedVersions());
-        NodeEnvironments.install(node -> node.runtime.environment());
-        NodeJobPorts.install(node -> node.runtime.shutdown().jobs());
-        NodeParts.install(node -> node.runtime.shutdown().parts());
-        NodeColours.install(node -> node.runtime.colours(), node -> node.runtime.connected());
+        NodeInternals.install(node -> node.runtime);
     }
 
     private final NodeRuntime runtime;

@@ -2,7 +2,7 @@ package dev.handover.metrics;
 
 import dev.handover.Registration;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.NodeColours;
+import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.internal.values.ReleaseView;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -25,7 +25,7 @@ final class ColourMeters {
     /** Registers the meters until the result is closed. */
     static Registration start(HaNode node, MeterRegistry registry) {
         ColourMeters meters = new ColourMeters(node, registry);
-        return new LateMeters<>(() -> NodeColours.of(node).views(), ReleaseView::service, meters::register)
+        return new LateMeters<>(() -> NodeInternals.of(node).colours().views(), ReleaseView::service, meters::register)
                 .start(node, registry);
     }
 
@@ -48,7 +48,7 @@ final class ColourMeters {
     }
 
     private static boolean isSet(HaNode node, String service, Predicate<ReleaseView> flag) {
-        return NodeColours.of(node).views().stream()
+        return NodeInternals.of(node).colours().views().stream()
                 .filter(view -> view.service().equals(service))
                 .anyMatch(flag);
     }

@@ -9,7 +9,7 @@ import dev.handover.continuity.Proof;
 import dev.handover.continuity.Risk;
 import dev.handover.continuity.Trouble;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.NodeEnvironments;
+import dev.handover.replication.internal.node.NodeInternals;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -45,7 +45,8 @@ final class ContinuityMeters {
                     it -> proof(
                             it,
                             failure,
-                            proof -> ageSeconds(proof, NodeEnvironments.of(it).now()))));
+                            proof -> ageSeconds(
+                                    proof, NodeInternals.of(it).environment().now()))));
             meters.add(gauge(
                     HandoverMeter.PROOF_GOOD,
                     node,
@@ -102,7 +103,7 @@ final class ContinuityMeters {
     }
 
     private static double lossAgeSeconds(HaNode node) {
-        Instant now = NodeEnvironments.of(node).now();
+        Instant now = NodeInternals.of(node).environment().now();
         return node.continuity().knownIncidents().stream()
                 .flatMap(incident -> incident.troubles().stream())
                 .filter(trouble -> trouble.kind() == Trouble.Kind.RESTARTED)

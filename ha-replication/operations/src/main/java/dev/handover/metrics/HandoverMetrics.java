@@ -14,9 +14,7 @@ import dev.handover.replication.HaNode;
 import dev.handover.replication.NodeScore;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.StoreStatus;
-import dev.handover.replication.internal.NodeColours;
-import dev.handover.replication.internal.NodeEnvironments;
-import dev.handover.replication.internal.NodeParts;
+import dev.handover.replication.internal.node.NodeInternals;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -81,7 +79,7 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
         Bound next = new Bound(node, Objects.requireNonNull(registry, "registry"));
         synchronized (bound) {
             if (bound.isEmpty()) {
-                withNode = NodeParts.closeWith(node, this);
+                withNode = NodeInternals.of(node).closeWithNode(this);
             }
             bound.add(next);
         }
@@ -317,14 +315,14 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
             ofNode.add(Gauge.builder(
                             HandoverMeter.NOTHING_LIVE.id(),
                             node,
-                            it -> NodeColours.of(it).outages().isEmpty() ? 0 : 1)
+                            it -> NodeInternals.of(it).colours().outages().isEmpty() ? 0 : 1)
                     .description(HandoverMeter.NOTHING_LIVE.help())
                     .tags("node", node.id().value())
                     .register(registry));
             ofNode.add(Gauge.builder(
                             HandoverMeter.STAND_IN.id(),
                             node,
-                            it -> NodeColours.of(it).hasStandIn() ? 1 : 0)
+                            it -> NodeInternals.of(it).colours().hasStandIn() ? 1 : 0)
                     .description(HandoverMeter.STAND_IN.help())
                     .tags("node", node.id().value())
                     .register(registry));
@@ -342,7 +340,9 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
             Instant since = status.restorableSince();
             return since == null
                     ? Double.NaN
-                    : Duration.between(since, NodeEnvironments.of(node).now()).toSeconds();
+                    : Duration.between(
+                                    since, NodeInternals.of(node).environment().now())
+                            .toSeconds();
         }
 
         private Gauge score(HandoverMeter meter, ToDoubleFunction<NodeScore> value) {

@@ -12,8 +12,7 @@ import dev.handover.logging.internal.Passwords;
 import dev.handover.ops.internal.overview.ActionLog;
 import dev.handover.ops.internal.overview.Row;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.NodeEnvironments;
-import dev.handover.replication.internal.OpsChannels;
+import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.register.internal.RegisterGroups;
 import java.io.IOException;
 import java.time.Duration;
@@ -51,7 +50,7 @@ final class ActionRouter {
 
     ActionRouter(HaNode node, Supplier<List<OpsHandler>> handlers, PeerReports peers, ActionHistory history) {
         this.node = node;
-        environment = NodeEnvironments.of(node);
+        environment = NodeInternals.of(node).environment();
         this.handlers = handlers;
         this.peers = peers;
         this.history = history;
@@ -196,7 +195,8 @@ final class ActionRouter {
 
     /** Sends the request once. It is never repeated, because the action may have run. */
     private CompletableFuture<String> forward(NodeId owner, ActionRequest request, String key) {
-        return OpsChannels.of(node)
+        return NodeInternals.of(node)
+                .operations()
                 .ask(owner, Row.encode(List.of(request.signed(owner, key))), TIMEOUT)
                 .handle((text, failure) -> {
                     if (failure instanceof IOException) {

@@ -11,7 +11,7 @@ import dev.handover.ops.internal.verdict.ReplicaReport;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.SiteStatus;
-import dev.handover.replication.internal.NodeColours;
+import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.internal.values.ReleaseView;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -44,7 +44,8 @@ final class NodeFindings {
         node.continuity().dependencies().list().forEach(all::dependency);
         items.stream().filter(item -> item.level() != OpsLevel.OK).forEach(all::item);
         elections.forEach(all::election);
-        NodeColours.of(node).views().forEach(view -> view.instances().forEach(all::finishing));
+        NodeInternals.of(node).colours().views().forEach(view -> view.instances()
+                .forEach(all::finishing));
         return all.found;
     }
 

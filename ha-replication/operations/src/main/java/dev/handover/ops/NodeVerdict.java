@@ -25,7 +25,7 @@ import dev.handover.ops.internal.verdict.Words;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.StoreStatus;
-import dev.handover.replication.internal.NodeColours;
+import dev.handover.replication.internal.node.NodeInternals;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -229,7 +229,7 @@ final class NodeVerdict implements AutoCloseable {
         ClusterFacts.Stored stored = read == null ? ClusterFacts.Stored.NONE : read.stored();
         Map<GroupId, Configuration> configurations = new TreeMap<>(stored.configurations());
         JobBoard.of(node).removedGroups().forEach(group -> configurations.remove(GroupId.of(group)));
-        List<NodeId> connected = NodeColours.connected(node); // the followers can be a heartbeat behind
+        List<NodeId> connected = NodeInternals.of(node).connected(); // the followers can be a heartbeat behind
         for (GroupId group : node.groups()) {
             GroupStatus status = node.status(group).orElse(null);
             Configuration known = status == null ? null : status.configuration();

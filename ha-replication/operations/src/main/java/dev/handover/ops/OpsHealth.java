@@ -13,7 +13,7 @@ import dev.handover.replication.Consistency;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
-import dev.handover.replication.internal.NodeEnvironments;
+import dev.handover.replication.internal.node.NodeInternals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,7 +81,7 @@ public final class OpsHealth {
         this.confirmTimeout = confirmTimeout;
         timeoutNanos = confirmTimeout.toNanos();
         reuseNanos = reuse.toNanos();
-        environment = NodeEnvironments.of(node);
+        environment = NodeInternals.of(node).environment();
     }
 
     /**

@@ -18,9 +18,7 @@ import dev.handover.ops.internal.overview.Questions;
 import dev.handover.ops.internal.overview.Row;
 import dev.handover.ops.internal.verdict.Finding;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.NodeEnvironments;
-import dev.handover.replication.internal.NodeParts;
-import dev.handover.replication.internal.OpsChannels;
+import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import dev.handover.takeover.bluegreen.SwitchPlan;
 import dev.handover.takeover.partition.Partitions;
@@ -107,7 +105,7 @@ public final class OpsModel implements AutoCloseable {
 
     private OpsModel(HaNode node, Duration confirmTimeout, Duration reuse) {
         this.node = node;
-        environment = NodeEnvironments.of(node);
+        environment = NodeInternals.of(node).environment();
         pauses = new Pauses(environment.nanoTime());
         health = new OpsHealth(node, elections, services, confirmTimeout, reuse);
         verdict = new NodeVerdict(node, environment);
@@ -119,12 +117,12 @@ public final class OpsModel implements AutoCloseable {
         responders = environment.newPool(node.id() + "-ops-answers", 2, Duration.ofSeconds(5));
         sampler = new Sampler(environment, node.id(), this::tick, this::notifyListeners);
         events = node.events().subscribe(this::accept);
-        questions = OpsChannels.of(node).respond(text -> CompletableFuture.completedFuture(
+        questions = NodeInternals.of(node).operations().respond(text -> CompletableFuture.completedFuture(
                         Row.decode(text).get(0))
                 .thenComposeAsync(this::answer, responders)
                 .thenApply(Row::encode));
         sampler.start();
-        withNode = NodeParts.closeWith(node, this);
+        withNode = NodeInternals.of(node).closeWithNode(this);
     }
 
     /**
@@ -411,7 +409,7 @@ public final class OpsModel implements AutoCloseable {
      * @hidden
      */
     public Registration closeWithNode(AutoCloseable part) {
-        return NodeParts.closeWith(node, part);
+        return NodeInternals.of(node).closeWithNode(part);
     }
 
     /** Ends the thread and all calls of listeners. Closing the node calls it. Closing twice has no effect. */

@@ -16,9 +16,7 @@ import dev.handover.ops.internal.overview.ReleaseRows;
 import dev.handover.ops.internal.overview.Row;
 import dev.handover.ops.internal.verdict.HostNames;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.NodeColours;
-import dev.handover.replication.internal.NodeEnvironments;
-import dev.handover.replication.internal.OpsChannels;
+import dev.handover.replication.internal.node.NodeInternals;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -54,10 +52,10 @@ final class Overview {
         this.node = node;
         this.peers = peers;
         this.actions = actions;
-        environment = NodeEnvironments.of(node);
+        environment = NodeInternals.of(node).environment();
         started = environment.now();
         wantedUntilNanos = environment.nanoTime();
-        name = OpsChannels.of(node).cluster();
+        name = NodeInternals.of(node).operations().cluster();
         backup = new BackupRecord(node, environment);
         reads = List.of(
                 new Refresh(environment, Duration.ofSeconds(5), backup::read),
@@ -124,13 +122,13 @@ final class Overview {
         rows.add(new Row("service")
                 .with("name", name.equals("default") ? "" : name)
                 .with("host", hosts.apply(node.id())));
-        NodeColours.of(node).views().forEach(view -> rows.addAll(ReleaseRows.of(view, hosts)));
+        NodeInternals.of(node).colours().views().forEach(view -> rows.addAll(ReleaseRows.of(view, hosts)));
         rows.addAll(JobRows.of(jobs, hosts));
         rows.addAll(GuardRows.sum(reported));
         rows.addAll(BackupRows.of(archives(), profile().map(Profile::archive).orElse(""), backup.since()));
         rows.addAll(Row.select(reported, Changes.TABLE));
         rows.addAll(Changes.of(node.continuity().knownIncidents(), hosts));
-        if (NodeColours.of(node).isEmpty()) {
+        if (NodeInternals.of(node).colours().isEmpty()) {
             rows.addAll(Changes.ofVersions(instances));
         }
         Optional.ofNullable(storeAwaySince).map(Changes::storeAway).ifPresent(rows::add);

@@ -6,8 +6,7 @@ import dev.handover.logging.Loggers;
 import dev.handover.ops.internal.overview.Questions;
 import dev.handover.ops.internal.overview.Row;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.NodeColours;
-import dev.handover.replication.internal.OpsChannels;
+import dev.handover.replication.internal.node.NodeInternals;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -37,14 +36,15 @@ final class PeerReports {
 
     /** Asks all nodes. The result completes within three seconds, and never fails. */
     CompletableFuture<Void> refresh() {
-        List<NodeId> peers = NodeColours.connected(node);
+        List<NodeId> peers = NodeInternals.of(node).connected();
         reports.keySet().retainAll(peers);
         return CompletableFuture.allOf(peers.stream().map(this::ask).toArray(CompletableFuture<?>[]::new));
     }
 
     private CompletableFuture<?> ask(NodeId peer) {
         long now = environment.nanoTime();
-        return OpsChannels.of(node)
+        return NodeInternals.of(node)
+                .operations()
                 .ask(peer, Questions.of(Questions.REPORT), TIMEOUT)
                 .thenAccept(text -> reports.merge(
                         peer,
@@ -60,7 +60,7 @@ final class PeerReports {
     /** Returns the reports that are at most some seconds old. */
     SortedMap<NodeId, List<Row>> current() {
         SortedMap<NodeId, List<Row>> current = new TreeMap<>();
-        for (NodeId peer : NodeColours.connected(node)) {
+        for (NodeId peer : NodeInternals.of(node).connected()) {
             Report report = reports.get(peer);
             if (report != null && environment.nanoTime() - report.askedNanos() < VALID_NANOS) {
                 current.put(peer, report.rows());

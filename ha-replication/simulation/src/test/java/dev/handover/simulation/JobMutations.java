@@ -24,7 +24,7 @@ final class JobMutations {
                     "release-moves-a-running-job",
                     HarmlessEvents.class,
                     "Alignment",
-                    "&& !NodeColours.of(instance.node()).isFinishing(log.group())",
+                    "&& !NodeInternals.of(instance.node()).colours().isFinishing(log.group())",
                     ""),
             NodeMutation.of(
                     "release-moves-a-running-partition",

@@ -7,7 +7,7 @@ import dev.handover.leadership.LeadershipSource;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.NodeColours;
+import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.spring.internal.lifecycle.HandoverLifecycle;
 import dev.handover.spring.internal.lifecycle.ManagedLog;
 import dev.handover.spring.internal.lifecycle.NodeElections;
@@ -60,8 +60,9 @@ final class LeadershipPublisher implements ApplicationListener<HandoverLifecycle
             }
         };
         context.getBeanProvider(HaNode.class)
-                .ifUnique(node -> registrations.add(
-                        NodeColours.of(node).onChange(() -> node.events().execute(publish))));
+                .ifUnique(node ->
+                        registrations.add(NodeInternals.of(node).colours().onChange(() -> node.events()
+                                .execute(publish))));
         registrations.add(log.onStatus(status -> {
             led.set(epoch(status));
             publish.run();

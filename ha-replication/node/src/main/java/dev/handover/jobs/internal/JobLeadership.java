@@ -9,9 +9,7 @@ import dev.handover.replication.GroupLeadership;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
-import dev.handover.replication.internal.NodeColours;
-import dev.handover.replication.internal.NodeEnvironments;
-import dev.handover.replication.internal.NodeJobPorts;
+import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.internal.values.ElectionRuns;
 import dev.handover.replication.internal.values.LingeringRuns;
 import dev.handover.replication.internal.values.Move;
@@ -100,8 +98,8 @@ public final class JobLeadership {
         Object election = source instanceof GroupLeadership group ? group.log().group() : source;
         runs = node == null
                 ? new ElectionRuns(environment)
-                : NodeColours.of(node).runsOf(election);
-        lingering = node == null ? null : NodeJobPorts.of(node).lingering();
+                : NodeInternals.of(node).colours().runsOf(election);
+        lingering = node == null ? null : NodeInternals.of(node).jobs().lingering();
         this.name = name;
         this.source = source;
         this.self = self;
@@ -130,7 +128,8 @@ public final class JobLeadership {
                     && node.isConnectedWithLeader(log.group())
                     && !log.status().role().leads();
         };
-        return new JobLeadership(name, source, node.id().value(), follows, NodeEnvironments.of(node), node);
+        return new JobLeadership(
+                name, source, node.id().value(), follows, NodeInternals.of(node).environment(), node);
     }
 
     public String name() {

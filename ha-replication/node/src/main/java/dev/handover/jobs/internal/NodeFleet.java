@@ -11,8 +11,7 @@ import dev.handover.leadership.LeadershipSource;
 import dev.handover.replication.GroupLeadership;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
-import dev.handover.replication.internal.NodeColours;
-import dev.handover.replication.internal.NodeEnvironments;
+import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.internal.settings.LeaderRanks;
 import dev.handover.replication.internal.state.NoStateMachine;
 import dev.handover.replication.internal.values.JobPort;
@@ -55,7 +54,7 @@ final class NodeFleet implements JobFleet {
 
     @Override
     public String version() {
-        return port.version().isEmpty() ? NodeColours.of(node).version() : port.version();
+        return port.version().isEmpty() ? NodeInternals.of(node).colours().version() : port.version();
     }
 
     @Override
@@ -97,11 +96,11 @@ final class NodeFleet implements JobFleet {
         Configuration configuration = group.log().status().configuration();
         Map<NodeId, Integer> ranks = node.leaderRanks(group.log().group());
         boolean needsFavour =
-                !NodeColours.of(node).isEmpty() || LeaderRanks.isFavoured(ranks.getOrDefault(node.id(), 0));
+                !NodeInternals.of(node).colours().isEmpty() || LeaderRanks.isFavoured(ranks.getOrDefault(node.id(), 0));
         return node.members().stream()
                 .filter(member -> !member.attributes().containsKey(MemberAttributes.DRAINING))
                 .map(Member::node)
-                .filter(NodeColours.connected(node)::contains)
+                .filter(NodeInternals.of(node).connected()::contains)
                 .filter(other -> !needsFavour || LeaderRanks.isFavoured(ranks.getOrDefault(other, 0)))
                 .filter(other -> configuration != null
                         && configuration.inSync().stream()
@@ -127,7 +126,7 @@ final class NodeFleet implements JobFleet {
                             }
                             avoidUntilLeading(log);
                         },
-                        NodeEnvironments.of(node).timers());
+                        NodeInternals.of(node).environment().timers());
     }
 
     /** The rank returns with the leadership. Otherwise it would cause a transfer in the middle of a run. */
@@ -144,6 +143,6 @@ final class NodeFleet implements JobFleet {
                     watch.close();
                     port.avoid(log.group(), false);
                 },
-                NodeEnvironments.of(node).timers());
+                NodeInternals.of(node).environment().timers());
     }
 }

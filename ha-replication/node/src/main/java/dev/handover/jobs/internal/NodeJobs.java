@@ -8,9 +8,7 @@ import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupLeadership;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.NodeColours;
-import dev.handover.replication.internal.NodeEnvironments;
-import dev.handover.replication.internal.NodeJobPorts;
+import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.internal.values.ColourClaims;
 import dev.handover.replication.internal.values.JobPort;
 import java.time.Duration;
@@ -57,14 +55,14 @@ public final class NodeJobs implements JobPort.Attachment {
     private NodeJobs(HaNode node, JobPort port) {
         this.node = node;
         this.port = port;
-        environment = NodeEnvironments.of(node);
+        environment = NodeInternals.of(node).environment();
         engine = port.isClosed() ? new JobEngine(environment) : startEngine();
 
         threads = environment.newPool("handover-" + node.id() + "-jobs", MAX_THREADS, Duration.ofSeconds(5));
     }
 
     public static NodeJobs of(HaNode node) {
-        JobPort port = NodeJobPorts.of(node);
+        JobPort port = NodeInternals.of(node).jobs();
         return (NodeJobs) port.attach(() -> new NodeJobs(node, port));
     }
 
@@ -96,7 +94,7 @@ public final class NodeJobs implements JobPort.Attachment {
                         + "'; close its registration first, or choose another name");
             }
             GroupId group = source.log().group();
-            ColourClaims colours = NodeColours.of(node);
+            ColourClaims colours = NodeInternals.of(node).colours();
             colours.declareJob(group);
             Job job = new Job(plan.key(), name.leadership, true, timeLimit);
             JobRunner runner = new JobRunner(

@@ -8,7 +8,7 @@ import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.TransferResult;
-import dev.handover.replication.internal.NodeColours;
+import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.internal.settings.ReplicaLimits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,7 +68,7 @@ final class Alignment {
                 ledSince.remove(log.group());
             } else if (!wasJustGiven(log.group(), configuration)
                     && !isLive
-                    && !NodeColours.of(instance.node()).isFinishing(log.group())) {
+                    && !NodeInternals.of(instance.node()).colours().isFinishing(log.group())) {
                 List<NodeId> targets = best(log.group(), ReplicaLimits.heirs(status), live);
                 if (!targets.isEmpty()) {
                     transfer(log, targets.get(place % targets.size()), record, caller);

@@ -11,9 +11,7 @@ import dev.handover.leadership.LeaderTask;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
-import dev.handover.replication.internal.NodeColours;
-import dev.handover.replication.internal.NodeEnvironments;
-import dev.handover.replication.internal.NodeParts;
+import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.takeover.internal.TaskLoop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -736,7 +734,7 @@ public final class BlueGreen implements AutoCloseable {
                 throw new IllegalArgumentException("service " + service + " was given a group twice: "
                         + sorted.stream().map(ReplicatedLog::group).toList());
             }
-            Environment environment = NodeEnvironments.of(node);
+            Environment environment = NodeInternals.of(node).environment();
             traffic.runIn(environment);
             Instance instance = new Instance(
                     node,
@@ -751,14 +749,15 @@ public final class BlueGreen implements AutoCloseable {
                     new TaskLoop(environment, "handover-" + node.id() + "-blue-green"),
                     environment,
                     standbyDelay,
-                    NodeColours.of(node)
+                    NodeInternals.of(node)
+                            .colours()
                             .add(
                                     service,
                                     sorted.stream().map(ReplicatedLog::group).toList(),
                                     logs.isEmpty()));
             instance.claim().reportRunsTo(new ScheduledRunReports(traffic, version));
             BlueGreen started = new BlueGreen(instance, this);
-            started.withNode = NodeParts.closeWith(node, started);
+            started.withNode = NodeInternals.of(node).closeWithNode(started);
             started.start(tick);
             return started;
         }

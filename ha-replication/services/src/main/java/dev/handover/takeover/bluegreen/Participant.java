@@ -5,9 +5,8 @@ import dev.handover.NodeId;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.ReplicatedLog;
-import dev.handover.replication.internal.NodeColours;
-import dev.handover.replication.internal.NodeVetoes;
 import dev.handover.replication.internal.context.WantedVersions;
+import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.protocol.FeatureLevels;
 import dev.handover.takeover.bluegreen.InstanceReport.Task;
 import dev.handover.takeover.bluegreen.InstanceReport.Vitals;
@@ -153,8 +152,8 @@ final class Participant {
         List<ReplicatedLog> covered = instance.covered();
         unfit = replicas.problem(covered);
         refuses = refusesTraffic();
-        finishing =
-                runs.update(instance.claim().finishing(), NodeColours.of(instance.node())::isFinishing, instance.now());
+        finishing = runs.update(
+                instance.claim().finishing(), NodeInternals.of(instance.node()).colours()::isFinishing, instance.now());
         instance.traffic().tick();
         boolean isLive = record != null && record.live().equals(instance.colour());
         balancer.update(isLive, unfit.isEmpty() && !refuses && !drained);
@@ -200,7 +199,7 @@ final class Participant {
         boolean hasColour = wanted.colour().equals(instance.colour());
         int rank = wanted.includes(instance.colour(), instance.version()) ? 2 : hasColour ? 1 : 0;
         WantedVersions.View view = new WantedVersions.View(wanted.toString().hashCode(), rank);
-        WantedVersions versions = NodeVetoes.wantedVersions(instance.node());
+        WantedVersions versions = NodeInternals.of(instance.node()).wantedVersions();
         for (ReplicatedLog log : covered) {
             versions.set(log.group(), view);
             NodeId lost = versions.takeLostFollower(log.group());
@@ -353,7 +352,8 @@ final class Participant {
 
     private void gate(Switching current, boolean countsBreakers) {
         askReadiness(countsBreakers, answer -> {
-            String difference = NodeVetoes.wantedVersions(instance.node()).difference(instance.claim()::covers);
+            String difference =
+                    NodeInternals.of(instance.node()).wantedVersions().difference(instance.claim()::covers);
             Task ready = answer.isDone() ? new Task(answer.state(), difference) : answer;
             Task gate = unfollowed.isEmpty() ? ready : Task.failed(unfollowed);
             ended(current, with(report.applied(), report.warm(), gate, report.drain()));

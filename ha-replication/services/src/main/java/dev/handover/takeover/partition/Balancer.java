@@ -11,7 +11,7 @@ import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.TransferResult;
-import dev.handover.replication.internal.NodeColours;
+import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.internal.settings.LeaderRanks;
 import dev.handover.replication.internal.settings.ReplicaLimits;
 import dev.handover.replication.internal.values.ElectionRuns;
@@ -189,7 +189,7 @@ final class Balancer {
             }
         }
         if (node.isDisposable()) {
-            List<NodeId> connected = NodeColours.connected(node);
+            List<NodeId> connected = NodeInternals.of(node).connected();
             announced.keySet().removeIf(other -> !other.equals(node.id()) && !connected.contains(other));
         }
         return announced;
@@ -270,7 +270,7 @@ final class Balancer {
     /** Returns whether a move waits for runs. One that only balances the load first lets its target warm up. */
     private boolean waits(Partition partition, NodeId target, long now) {
         GroupId group = logs.get(partition.id()).group();
-        ElectionRuns runs = NodeColours.of(node).runsOf(group);
+        ElectionRuns runs = NodeInternals.of(node).colours().runsOf(group);
         SortedMap<NodeId, Integer> ranks = node.leaderRanks(group);
         int own = ranks.getOrDefault(node.id(), 0);
         if (node.isDraining() || partition.inSync().stream().anyMatch(other -> ranks.getOrDefault(other, 0) > own)) {

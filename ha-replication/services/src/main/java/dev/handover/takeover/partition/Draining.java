@@ -7,7 +7,7 @@ import dev.handover.TransferRefusedException;
 import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
-import dev.handover.replication.internal.NodeEnvironments;
+import dev.handover.replication.internal.node.NodeInternals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -29,7 +29,7 @@ final class Draining {
     private boolean closed;
 
     Draining(HaNode node, String name, List<ReplicatedLog> logs) {
-        environment = NodeEnvironments.of(node);
+        environment = NodeInternals.of(node).environment();
         this.node = node;
         this.name = name;
         this.logs = logs;

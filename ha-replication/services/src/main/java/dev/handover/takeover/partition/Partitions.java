@@ -16,8 +16,7 @@ import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
-import dev.handover.replication.internal.NodeEnvironments;
-import dev.handover.replication.internal.NodeParts;
+import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.takeover.internal.TaskLoop;
 import dev.handover.takeover.partition.internal.PartitionOwners;
 import java.io.UncheckedIOException;
@@ -91,7 +90,7 @@ public final class Partitions implements AutoCloseable {
         this.node = node;
         this.name = name;
         draining = new Draining(node, name, logs);
-        thread = new TaskLoop(NodeEnvironments.of(node), "handover-" + node.id() + "-partitions-" + name);
+        thread = new TaskLoop(NodeInternals.of(node).environment(), "handover-" + node.id() + "-partitions-" + name);
         balancer = new Balancer(node, logs, settings, new BalanceEvents(node, name, group(name, 0)), this::onThread);
     }
 
@@ -115,7 +114,7 @@ public final class Partitions implements AutoCloseable {
             joined = true;
         }
         thread.every(interval, this::tick);
-        withNode = NodeParts.closeWith(node, this);
+        withNode = NodeInternals.of(node).closeWithNode(this);
     }
 
     private List<ReplicatedLog> replaceStandIns(List<ReplicatedLog> replicas) {
@@ -126,7 +125,7 @@ public final class Partitions implements AutoCloseable {
     }
 
     private List<ReplicatedLog> join(HaNode member, List<GroupId> groups, List<StateMachine> machines) {
-        NumberOfPartitions.agree(NodeEnvironments.of(member), member.records(), name, groups.size());
+        NumberOfPartitions.agree(NodeInternals.of(member).environment(), member.records(), name, groups.size());
         List<ReplicatedLog> replicas = new ArrayList<>();
         try {
             for (GroupId group : groups) {
@@ -337,7 +336,7 @@ public final class Partitions implements AutoCloseable {
 
     /** Completes when this instance is in sync in every partition; see {@link ReplicatedLog#awaitInSync}. */
     public CompletableFuture<Void> awaitInSync(Duration timeout) {
-        CompletableFuture<Void> result = NodeEnvironments.of(node).newFuture();
+        CompletableFuture<Void> result = NodeInternals.of(node).environment().newFuture();
         CompletableFuture.allOf(
                         logs.stream().map(log -> log.awaitInSync(timeout)).toArray(CompletableFuture<?>[]::new))
                 .whenComplete((done, failure) -> {
@@ -390,7 +389,7 @@ public final class Partitions implements AutoCloseable {
             this.node = Objects.requireNonNull(node, "node");
             this.name = Objects.requireNonNull(name, "name");
             this.count = count;
-            nanoTime = NodeEnvironments.of(node)::nanoTime;
+            nanoTime = NodeInternals.of(node).environment()::nanoTime;
         }
 
         /**

@@ -11,8 +11,7 @@ import dev.handover.RedundancyException;
 import dev.handover.Tier;
 import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.NodeEnvironments;
-import dev.handover.replication.internal.NodeVetoes;
+import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.typed.TypedLog;
 import dev.handover.replication.typed.TypedSession;
 import dev.handover.testkit.InMemoryCluster;
@@ -234,7 +233,7 @@ class CommandChecksTest {
         assertRefused(1, NEW);
         waive(3);
         assertThat(submit(1, OLD)).isOne();
-        NodeVetoes.of(cluster.node("node-3")).restore("shop");
+        NodeInternals.of(cluster.node("node-3")).vetoes().restore("shop");
         cluster.sleep(Duration.ofMillis(20));
         assertRefused(1, NEW);
         waive(3);
@@ -243,7 +242,7 @@ class CommandChecksTest {
 
         for (String old : List.of("node-2", "node-3")) {
             cluster.await(old + " stops", () -> cluster.log(old).status().fault() != null);
-            NodeVetoes.of(cluster.node(old)).restore("shop");
+            NodeInternals.of(cluster.node(old)).vetoes().restore("shop");
         }
         assertThat(millisFor(1, NEW)).as("a stopped replica has no veto").isLessThan(200);
         cluster.kill("node-2");
@@ -268,7 +267,7 @@ class CommandChecksTest {
         other.submit(OLD).get(30, SECONDS);
         var old = cluster.node("node-2").join(group, new Till(1));
         old.awaitInSync(Duration.ofSeconds(20)).get();
-        NodeVetoes.of(cluster.node("node-2")).waive("shop", any -> !any.equals(group));
+        NodeInternals.of(cluster.node("node-2")).vetoes().waive("shop", any -> !any.equals(group));
 
         assertThatThrownBy(() -> other.submit(NEW).get(30, SECONDS)).hasCauseInstanceOf(CommandRejectedException.class);
         old.close();
@@ -337,7 +336,7 @@ class CommandChecksTest {
     }
 
     private void waive(int node) {
-        NodeVetoes.of(cluster.node("node-" + node)).waive("shop", group -> true);
+        NodeInternals.of(cluster.node("node-" + node)).vetoes().waive("shop", group -> true);
     }
 
     private CompletableFuture<Void> holdChecksOn(int node) {
@@ -347,7 +346,7 @@ class CommandChecksTest {
     }
 
     private Environment environment(int node) {
-        return NodeEnvironments.of(cluster.node("node-" + node));
+        return NodeInternals.of(cluster.node("node-" + node)).environment();
     }
 
     private TypedLog<String, Integer> log(int node) {

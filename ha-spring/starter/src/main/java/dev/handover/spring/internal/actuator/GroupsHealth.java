@@ -6,7 +6,7 @@ import dev.handover.coordination.VoterStatus;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.StateMachine;
-import dev.handover.replication.internal.NodeColours;
+import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.shared.internal.adapters.RoomRefusals;
 import dev.handover.spring.internal.actuator.HealthReport.Status;
 import java.util.LinkedHashMap;
@@ -39,14 +39,14 @@ public final class GroupsHealth implements HealthComponents {
         if (node.voterStatus().isPresent()) {
             components.putIfAbsent(VOTERS, this::voters); // a group with that name is shown instead of them
         }
-        if (!NodeColours.of(node).isEmpty()) {
+        if (!NodeInternals.of(node).colours().isEmpty()) {
             components.putIfAbsent("live-colour", this::liveColour);
         }
         return components;
     }
 
     private HealthReport liveColour() {
-        List<String> outages = NodeColours.of(node).outages();
+        List<String> outages = NodeInternals.of(node).colours().outages();
         return outages.isEmpty()
                 ? HealthReport.of(Status.UP)
                 : HealthReport.of(Status.OUT_OF_SERVICE).with("problem", String.join("; ", outages));

@@ -2,7 +2,7 @@ package dev.handover.spring.internal.lifecycle;
 
 import dev.handover.Registration;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.NodeColours;
+import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import dev.handover.takeover.bluegreen.TrafficMonitor;
 import java.util.List;
@@ -53,14 +53,16 @@ public final class InstanceColour implements SmartInitializingSingleton {
             Runnable report = () -> {
                 synchronized (this) { // keeps the reports in order
                     listener.accept(
-                            node == null ? isLive() : NodeColours.of(node).whyJobWaits(election) == null);
+                            node == null
+                                    ? isLive()
+                                    : NodeInternals.of(node).colours().whyJobWaits(election) == null);
                 }
             };
             List<Registration> parts = node == null
                     ? services.stream()
                             .map(service -> service.onStatus(status -> report.run()))
                             .toList()
-                    : List.of(NodeColours.of(node).onChange(report));
+                    : List.of(NodeInternals.of(node).colours().onChange(report));
             report.run();
             return () -> parts.forEach(Registration::close);
         });

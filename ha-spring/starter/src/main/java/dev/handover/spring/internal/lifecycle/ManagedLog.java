@@ -19,8 +19,7 @@ import dev.handover.replication.Session;
 import dev.handover.replication.SnapshotStatus;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.TransferResult;
-import dev.handover.replication.internal.NodeColours;
-import dev.handover.replication.internal.NodeJobPorts;
+import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.shared.SharedState;
 import dev.handover.spring.internal.observation.LogObservations;
 import dev.handover.spring.internal.properties.HandoverProperties;
@@ -167,12 +166,12 @@ public final class ManagedLog implements ReplicatedLog {
 
     /** Ends the plain Java jobs of these groups. While runs finish on the node, its other groups move. */
     CompletableFuture<?> stopJobs(Predicate<GroupId> groups) {
-        return NodeJobPorts.of(node).stopAll(groups);
+        return NodeInternals.of(node).jobs().stopAll(groups);
     }
 
     /** Returns whether a job is in progress on the node, also one in plain Java. */
     boolean nodeHasCalls() {
-        return joined() != null && NodeColours.of(node).hasCalls();
+        return joined() != null && NodeInternals.of(node).colours().hasCalls();
     }
 
     boolean isSharedState() {

@@ -6,7 +6,7 @@ import dev.handover.jobs.internal.NodeJobs;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.NodeColours;
+import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.internal.state.NoStateMachine;
 import dev.handover.spring.LeaderOnly;
 import dev.handover.spring.internal.observation.LogObservations;
@@ -225,7 +225,7 @@ public final class NodeElections implements ApplicationListener<HandoverLifecycl
      */
     public SortedSet<GroupId> served(HaNode of) {
         SortedSet<GroupId> candidates = new TreeSet<>(of.groups());
-        candidates.removeIf(NodeColours.of(of)::isOwnElection);
+        candidates.removeIf(NodeInternals.of(of).colours()::isOwnElection);
         if (hasSharedState && candidates.size() > 1) {
             candidates.remove(GroupId.of(SharedGroup.NAME));
         }

@@ -1,0 +1,72 @@
+package dev.handover.replication.internal.node;
+
+import dev.handover.NodeId;
+import dev.handover.Registration;
+import dev.handover.internal.Environment;
+import dev.handover.replication.HaNode;
+import dev.handover.replication.internal.context.WantedVersions;
+import dev.handover.replication.internal.releases.Vetoes;
+import dev.handover.replication.internal.values.ColourClaims;
+import dev.handover.replication.internal.values.JobPort;
+import dev.handover.replication.internal.values.OpsChannel;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Gives jobs and the other modules of Handover what they need of a node beyond its public API. Any thread. */
+public final class NodeInternals {
+    private static volatile @Nullable Function<HaNode, NodeRuntime> access;
+
+    private final NodeRuntime runtime;
+
+    private NodeInternals(NodeRuntime runtime) {
+        this.runtime = runtime;
+    }
+
+    /** Called by {@link HaNode} when that class is initialized, and therefore before a node exists. */
+    public static void install(Function<HaNode, NodeRuntime> function) {
+        access = function;
+    }
+
+    public static NodeInternals of(HaNode node) {
+        return new NodeInternals(Objects.requireNonNull(access, "access").apply(node));
+    }
+
+    /** Returns the clocks and threads of the node. For one of its logs, use {@link Environment#ofHolder}. */
+    public Environment environment() {
+        return runtime.environment();
+    }
+
+    /** Returns the nodes with which this one is connected. */
+    public List<NodeId> connected() {
+        return runtime.connected();
+    }
+
+    /** Returns the channel for questions between the operations pages of nodes. */
+    public OpsChannel operations() {
+        return runtime.peers().operations();
+    }
+
+    public JobPort jobs() {
+        return runtime.shutdown().jobs();
+    }
+
+    /** Returns the node's blue-green services. */
+    public ColourClaims colours() {
+        return runtime.colours();
+    }
+
+    public Vetoes vetoes() {
+        return runtime.vetoes();
+    }
+
+    public WantedVersions wantedVersions() {
+        return runtime.wantedVersions();
+    }
+
+    /** Has the node close the part after its jobs have ended. The part closes the registration when it ends. */
+    public Registration closeWithNode(AutoCloseable part) {
+        return runtime.shutdown().parts().add(part);
+    }
+}
