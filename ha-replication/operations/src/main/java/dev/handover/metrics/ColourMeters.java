@@ -2,8 +2,8 @@ package dev.handover.metrics;
 
 import dev.handover.Registration;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.internal.colours.ReleaseView;
 import dev.handover.replication.internal.node.NodeInternals;
-import dev.handover.replication.internal.values.ReleaseView;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -5,6 +5,9 @@
  * <ol>
  *   <li>{@code settings}: the checked settings, and the topology that follows from them
  *   <li>{@code values}: small values
+ *   <li>{@code questions}: the protocol between the operations pages of nodes
+ *   <li>{@code runs}: the jobs that are running, and what a move of their election does to them
+ *   <li>{@code colours}: the groups that blue-green services claim, and whether their jobs may run
  *   <li>{@code threads}: workers, their mailboxes, and the event loop
  *   <li>{@code calls}: a command from its caller to its answer, and the applier thread
  *   <li>{@code disk}: the thread that writes the logs

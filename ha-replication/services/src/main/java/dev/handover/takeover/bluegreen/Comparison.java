@@ -2,7 +2,7 @@ package dev.handover.takeover.bluegreen;
 
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.logging.internal.Passwords;
-import dev.handover.replication.internal.values.ReleaseView;
+import dev.handover.replication.internal.colours.ReleaseView;
 import dev.handover.takeover.bluegreen.Difference.Strength;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Finding;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Verdict;

@@ -1,7 +1,7 @@
 package dev.handover.takeover.bluegreen;
 
 import dev.handover.GroupId;
-import dev.handover.replication.internal.values.ColourClaims;
+import dev.handover.replication.internal.colours.ColourClaims;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

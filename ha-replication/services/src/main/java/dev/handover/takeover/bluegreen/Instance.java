@@ -5,7 +5,7 @@ import dev.handover.coordination.RecordStore;
 import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
-import dev.handover.replication.internal.values.ColourClaims;
+import dev.handover.replication.internal.colours.ColourClaims;
 import dev.handover.takeover.internal.TaskLoop;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.handover.takeover.bluegreen;
 
 import dev.handover.event.HaEvent.SwitchStep;
-import dev.handover.replication.internal.values.ReleaseView;
+import dev.handover.replication.internal.colours.ReleaseView;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package dev.handover.takeover.bluegreen;
 
-import dev.handover.replication.internal.values.ColourClaims;
+import dev.handover.replication.internal.colours.ColourClaims;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

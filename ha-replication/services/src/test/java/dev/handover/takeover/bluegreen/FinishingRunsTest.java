@@ -7,7 +7,7 @@ import dev.handover.GroupId;
 import dev.handover.TestEnvironment;
 import dev.handover.jobs.Jobs;
 import dev.handover.replication.Simulated;
-import dev.handover.replication.internal.values.ColourClaims;
+import dev.handover.replication.internal.colours.ColourClaims;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

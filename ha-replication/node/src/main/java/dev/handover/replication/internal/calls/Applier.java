@@ -8,7 +8,6 @@ import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.SpareThreads;
 import dev.handover.replication.internal.threads.Task;
 import dev.handover.replication.internal.threads.Worker;
-import dev.handover.replication.internal.values.Copies;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

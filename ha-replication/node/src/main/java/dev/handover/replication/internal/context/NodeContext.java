@@ -15,7 +15,6 @@ import dev.handover.replication.internal.settings.NodeOptions;
 import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.PauseDetector;
 import dev.handover.replication.internal.threads.SnapshotThread;
-import dev.handover.replication.internal.values.ElectionLines;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;

@@ -9,7 +9,7 @@ import dev.handover.replication.internal.context.GroupExtension;
 import dev.handover.replication.internal.elections.ElectionRegisters;
 import dev.handover.replication.internal.node.NodeExtension;
 import dev.handover.replication.internal.replica.Replica;
-import dev.handover.replication.internal.values.StoreContact;
+import dev.handover.replication.internal.store.StoreContact;
 import dev.handover.replication.protocol.Event;
 import dev.handover.replication.register.GroupRecord;
 import dev.handover.replication.register.internal.PolledRegisters;

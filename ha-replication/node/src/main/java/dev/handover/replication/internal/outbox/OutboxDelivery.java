@@ -7,7 +7,7 @@ import dev.handover.internal.ManagedThread;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.Outbox.Message;
 import dev.handover.replication.Outbox.Sender;
-import dev.handover.replication.internal.values.Copies;
+import dev.handover.replication.internal.calls.Copies;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

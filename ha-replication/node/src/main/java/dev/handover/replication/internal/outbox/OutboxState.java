@@ -5,7 +5,7 @@ import dev.handover.internal.ManagedThread;
 import dev.handover.replication.Outbox;
 import dev.handover.replication.Outbox.Backlog;
 import dev.handover.replication.Outbox.Message;
-import dev.handover.replication.internal.values.Copies;
+import dev.handover.replication.internal.calls.Copies;
 import dev.handover.replication.site.Turns;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -2,10 +2,10 @@ package dev.handover.replication.internal.replica;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.replication.internal.colours.ColourClaims;
 import dev.handover.replication.internal.context.NodeContext;
 import dev.handover.replication.internal.history.SitePeers;
 import dev.handover.replication.internal.releases.CheckHost;
-import dev.handover.replication.internal.values.ColourClaims;
 import dev.handover.replication.protocol.PreferredMoves;
 import dev.handover.replication.transport.Transport;
 import java.util.Set;

@@ -18,7 +18,6 @@ import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.releases.CheckHost;
 import dev.handover.replication.internal.releases.CommandChecks;
 import dev.handover.replication.internal.settings.NodeOptions;
-import dev.handover.replication.internal.values.LongMap;
 import dev.handover.replication.protocol.Effect.Rejection;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message;

@@ -4,7 +4,6 @@ import dev.handover.NodeId;
 import dev.handover.replication.internal.calls.Origin;
 import dev.handover.replication.internal.calls.Submission;
 import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.internal.values.LongMap;
 import dev.handover.replication.protocol.Effect.Rejection;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message;

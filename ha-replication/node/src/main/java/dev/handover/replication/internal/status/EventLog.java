@@ -5,7 +5,7 @@ import dev.handover.GroupId;
 import dev.handover.Role;
 import dev.handover.event.HaEvent;
 import dev.handover.logging.Loggers;
-import dev.handover.replication.internal.values.ElectionLines;
+import dev.handover.replication.internal.context.ElectionLines;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;

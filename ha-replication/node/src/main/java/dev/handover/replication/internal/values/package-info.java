@@ -1,5 +1,5 @@
 /**
- * Internal: small values that all parts of the node use. No release promises this package.
+ * Internal: small values that several parts of the node use. No release promises this package.
  */
 @NullMarked
 package dev.handover.replication.internal.values;

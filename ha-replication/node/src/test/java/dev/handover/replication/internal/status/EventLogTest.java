@@ -10,7 +10,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Role;
 import dev.handover.event.HaEvent;
-import dev.handover.replication.internal.values.ElectionLines;
+import dev.handover.replication.internal.context.ElectionLines;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;

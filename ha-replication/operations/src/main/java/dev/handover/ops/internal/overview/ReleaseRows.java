@@ -2,11 +2,11 @@ package dev.handover.ops.internal.overview;
 
 import dev.handover.NodeId;
 import dev.handover.event.HaEvent.SwitchStep;
-import dev.handover.replication.internal.values.ReleaseView;
-import dev.handover.replication.internal.values.ReleaseView.Counts;
-import dev.handover.replication.internal.values.ReleaseView.Signal;
-import dev.handover.replication.internal.values.ReleaseView.Step;
-import dev.handover.replication.internal.values.ReleaseView.Switch;
+import dev.handover.replication.internal.colours.ReleaseView;
+import dev.handover.replication.internal.colours.ReleaseView.Counts;
+import dev.handover.replication.internal.colours.ReleaseView.Signal;
+import dev.handover.replication.internal.colours.ReleaseView.Step;
+import dev.handover.replication.internal.colours.ReleaseView.Switch;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.handover.spring.internal.lifecycle;
 
-import dev.handover.replication.internal.values.JobPort;
+import dev.handover.replication.internal.runs.JobPort;
 import dev.handover.spring.internal.fields.SpringField;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.handover.spring.internal.lifecycle;
 import dev.handover.jobs.internal.JobLeadership;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.replication.GroupLeadership;
-import dev.handover.replication.internal.values.Move;
+import dev.handover.replication.internal.runs.Move;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

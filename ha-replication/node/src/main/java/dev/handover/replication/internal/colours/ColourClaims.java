@@ -1,8 +1,10 @@
-package dev.handover.replication.internal.values;
+package dev.handover.replication.internal.colours;
 
 import dev.handover.GroupId;
 import dev.handover.Registration;
 import dev.handover.internal.Environment;
+import dev.handover.replication.internal.runs.ElectionRuns;
+import dev.handover.replication.internal.runs.Move;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.handover.replication.internal.values;
+package dev.handover.replication.internal.context;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

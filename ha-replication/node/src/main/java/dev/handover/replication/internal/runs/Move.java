@@ -1,4 +1,4 @@
-package dev.handover.replication.internal.values;
+package dev.handover.replication.internal.runs;
 
 /**
  * Why an election moves to another instance, and what that does to its runs. {@link ElectionRuns} applies this table,

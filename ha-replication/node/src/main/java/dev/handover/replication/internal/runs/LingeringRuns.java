@@ -1,8 +1,9 @@
-package dev.handover.replication.internal.values;
+package dev.handover.replication.internal.runs;
 
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.internal.Environment;
+import dev.handover.replication.internal.questions.OpsChannel;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.transport.Envelope;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.handover.replication.internal.values;
+package dev.handover.replication.internal.calls;
 
 import dev.handover.replication.protocol.LogEntry;
 import org.jspecify.annotations.Nullable;

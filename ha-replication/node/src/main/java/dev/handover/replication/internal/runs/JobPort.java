@@ -1,4 +1,4 @@
-package dev.handover.replication.internal.values;
+package dev.handover.replication.internal.runs;
 
 import dev.handover.GroupId;
 import java.time.Duration;

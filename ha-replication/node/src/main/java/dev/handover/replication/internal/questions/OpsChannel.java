@@ -1,4 +1,4 @@
-package dev.handover.replication.internal.values;
+package dev.handover.replication.internal.questions;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;

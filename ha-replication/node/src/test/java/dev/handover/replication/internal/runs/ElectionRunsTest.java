@@ -1,10 +1,10 @@
-package dev.handover.replication.internal.values;
+package dev.handover.replication.internal.runs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.TestEnvironment;
 import dev.handover.replication.Simulated;
-import dev.handover.replication.internal.values.Move.Calls;
+import dev.handover.replication.internal.runs.Move.Calls;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,4 +1,4 @@
-package dev.handover.replication.internal.values;
+package dev.handover.replication.internal.node;
 
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;

@@ -1,9 +1,9 @@
-package dev.handover.replication.internal.values;
+package dev.handover.replication.internal.runs;
 
 import dev.handover.Registration;
 import dev.handover.internal.Environment;
 import dev.handover.io.SystemExit;
-import dev.handover.replication.internal.values.Move.Calls;
+import dev.handover.replication.internal.runs.Move.Calls;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -113,7 +113,7 @@ public final class ElectionRuns {
      * @param ofColour returns the move that blue-green demands; null while this instance may run jobs
      * @param onFinished called when the last scheduled run has ended during such a move
      */
-    ElectionRuns(Environment environment, Supplier<@Nullable Move> ofColour, Runnable onFinished) {
+    public ElectionRuns(Environment environment, Supplier<@Nullable Move> ofColour, Runnable onFinished) {
         this.environment = environment;
         this.ofColour = ofColour;
         this.onFinished = onFinished;

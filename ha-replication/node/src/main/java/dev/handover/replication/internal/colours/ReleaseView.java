@@ -1,4 +1,4 @@
-package dev.handover.replication.internal.values;
+package dev.handover.replication.internal.colours;
 
 import dev.handover.NodeId;
 import dev.handover.event.HaEvent.SwitchStep;

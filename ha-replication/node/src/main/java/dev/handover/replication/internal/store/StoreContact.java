@@ -1,4 +1,4 @@
-package dev.handover.replication.internal.values;
+package dev.handover.replication.internal.store;
 
 import java.util.concurrent.TimeUnit;
 
