@@ -472,7 +472,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
     private boolean awaitsRuns(@Nullable NodeId target) {
         if (replica.guarantees().hasState()
                 || !leadership().patience().isZero()
-                || !node.colours().runsOf(group()).has(Calls.TICKS)) {
+                || !node.runs().of(group()).has(Calls.TICKS)) {
             return false;
         }
         List<NodeId> heirs = ReplicaLimits.heirs(status());

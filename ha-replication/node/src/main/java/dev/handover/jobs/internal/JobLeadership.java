@@ -98,7 +98,7 @@ public final class JobLeadership {
         Object election = source instanceof GroupLeadership group ? group.log().group() : source;
         runs = node == null
                 ? new ElectionRuns(environment)
-                : NodeInternals.of(node).colours().runsOf(election);
+                : NodeInternals.of(node).runs().of(election);
         lingering = node == null ? null : NodeInternals.of(node).jobs().lingering();
         this.name = name;
         this.source = source;

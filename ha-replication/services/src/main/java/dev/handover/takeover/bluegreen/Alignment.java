@@ -68,7 +68,7 @@ final class Alignment {
                 ledSince.remove(log.group());
             } else if (!wasJustGiven(log.group(), configuration)
                     && !isLive
-                    && !NodeInternals.of(instance.node()).colours().isFinishing(log.group())) {
+                    && !NodeInternals.of(instance.node()).runs().of(log.group()).isFinishing()) {
                 List<NodeId> targets = best(log.group(), ReplicaLimits.heirs(status), live);
                 if (!targets.isEmpty()) {
                     transfer(log, targets.get(place % targets.size()), record, caller);

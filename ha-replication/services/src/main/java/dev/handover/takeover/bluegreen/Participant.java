@@ -153,7 +153,10 @@ final class Participant {
         unfit = replicas.problem(covered);
         refuses = refusesTraffic();
         finishing = runs.update(
-                instance.claim().finishing(), NodeInternals.of(instance.node()).colours()::isFinishing, instance.now());
+                instance.claim().finishing(),
+                election ->
+                        NodeInternals.of(instance.node()).runs().of(election).isFinishing(),
+                instance.now());
         instance.traffic().tick();
         boolean isLive = record != null && record.live().equals(instance.colour());
         balancer.update(isLive, unfit.isEmpty() && !refuses && !drained);

@@ -270,7 +270,7 @@ final class Balancer {
     /** Returns whether a move waits for runs. One that only balances the load first lets its target warm up. */
     private boolean waits(Partition partition, NodeId target, long now) {
         GroupId group = logs.get(partition.id()).group();
-        ElectionRuns runs = NodeInternals.of(node).colours().runsOf(group);
+        ElectionRuns runs = NodeInternals.of(node).runs().of(group);
         SortedMap<NodeId, Integer> ranks = node.leaderRanks(group);
         int own = ranks.getOrDefault(node.id(), 0);
         if (node.isDraining() || partition.inSync().stream().anyMatch(other -> ranks.getOrDefault(other, 0) > own)) {

@@ -3,15 +3,13 @@ package dev.handover.replication.internal.colours;
 import dev.handover.GroupId;
 import dev.handover.Registration;
 import dev.handover.internal.Environment;
-import dev.handover.replication.internal.runs.ElectionRuns;
 import dev.handover.replication.internal.runs.Move;
+import dev.handover.replication.internal.runs.NodeRuns;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
@@ -30,8 +28,7 @@ public final class ColourClaims {
     private final List<Claim> claims = new CopyOnWriteArrayList<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Set<GroupId> jobs = new ConcurrentSkipListSet<>();
-    private final Map<Object, ElectionRuns> elections = new ConcurrentHashMap<>();
-    private final Environment environment;
+    private final NodeRuns runs;
 
     /**
      * A run on a colour that is no longer live.
@@ -41,7 +38,7 @@ public final class ColourClaims {
     public record Finishing(Object election, String job, Collection<String> dependents) {}
 
     public ColourClaims(Environment environment) {
-        this.environment = environment;
+        runs = new NodeRuns(environment, this::moveOf, this::changed);
     }
 
     /** Takes the runs of jobs in plain Java, for the comparison of two versions. */
@@ -102,7 +99,7 @@ public final class ColourClaims {
 
         /** Returns the runs that go on although this colour is no longer live, including interrupted ones. */
         public List<Finishing> finishing() {
-            return elections.entrySet().stream()
+            return runs.all().entrySet().stream()
                     .filter(one -> jobsWait != null && ownerOf(one.getKey()) == this)
                     .flatMap(one -> one.getValue().awaitedByOthers().stream()
                             .map(run -> new Finishing(
@@ -184,38 +181,19 @@ public final class ColourClaims {
     public @Nullable String whyJobWaits(Object election) {
         Claim owner = ownerOf(election);
         String reason = owner == null ? null : owner.jobsWait;
-        // Unlike isFinishing, this also spares a run if the colour has become live again since the line above.
-        return reason == null || runsOf(election).delays(Move.RELEASE, 0) ? null : reason;
+        // Unlike ElectionRuns.isFinishing, this also spares a run if the colour has become live again since the line
+        // above.
+        return reason == null || runs.of(election).delays(Move.RELEASE, 0) ? null : reason;
     }
 
-    /** Returns the runs of a group, or of a source of leadership that is no group. */
-    public ElectionRuns runsOf(Object election) {
-        return elections.computeIfAbsent(
-                election, key -> new ElectionRuns(environment, () -> moveOf(key), this::changed));
-    }
-
-    public Collection<ElectionRuns> allRuns() {
-        return elections.values();
-    }
-
-    /** Returns whether a call is in progress under any election. */
-    public boolean hasCalls() {
-        return allRuns().stream().anyMatch(runs -> runs.has(Move.Calls.ALL));
-    }
-
-    /** Forgets a group that the node has left, unless jobs still refer to it. */
-    public void left(GroupId group) {
-        elections.computeIfPresent(group, (same, runs) -> runs.hasJobs() ? runs : null);
+    /** Returns the node's running jobs, which follow these services. */
+    public NodeRuns runs() {
+        return runs;
     }
 
     private @Nullable Move moveOf(Object election) {
         Claim owner = ownerOf(election);
         return owner == null || owner.jobsWait == null ? null : owner.move;
-    }
-
-    /** Returns whether the election stays on this node only until its runs have ended. */
-    public boolean isFinishing(Object election) {
-        return runsOf(election).isFinishing();
     }
 
     private void changed() {

@@ -9,6 +9,7 @@ import dev.handover.replication.internal.context.WantedVersions;
 import dev.handover.replication.internal.questions.OpsChannel;
 import dev.handover.replication.internal.releases.Vetoes;
 import dev.handover.replication.internal.runs.JobPort;
+import dev.handover.replication.internal.runs.NodeRuns;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -50,6 +51,11 @@ public final class NodeInternals {
 
     public JobPort jobs() {
         return runtime.shutdown().jobs();
+    }
+
+    /** Returns the node's running jobs. */
+    public NodeRuns runs() {
+        return runtime.runs();
     }
 
     /** Returns the node's blue-green services. */

@@ -368,7 +368,7 @@ public final class NodeMembership {
         lock.lock();
         try {
             List<Replica> removed = leaving.stream().filter(replicas::remove).toList();
-            removed.forEach(replica -> node.colours().left(replica.group()));
+            removed.forEach(replica -> node.runs().left(replica.group()));
             if (!removed.isEmpty() && !node.shutdown().hasBegun()) {
                 announce();
             }

@@ -20,6 +20,7 @@ import dev.handover.replication.internal.releases.CheckLog;
 import dev.handover.replication.internal.releases.Vetoes;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.replica.ReplicaHost;
+import dev.handover.replication.internal.runs.NodeRuns;
 import dev.handover.replication.internal.settings.NodeOptions;
 import dev.handover.replication.internal.settings.OtherSite;
 import dev.handover.replication.internal.slowness.SlownessMonitor;
@@ -418,9 +419,13 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
         return preferredMoves;
     }
 
-    @Override
     public ColourClaims colours() {
         return colours;
+    }
+
+    @Override
+    public NodeRuns runs() {
+        return colours.runs();
     }
 
     @Override

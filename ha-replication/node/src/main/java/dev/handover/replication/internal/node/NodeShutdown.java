@@ -66,7 +66,7 @@ public final class NodeShutdown {
                         environment,
                         node.self(),
                         node.options().timeouts().jobPatience(),
-                        node.colours().allRuns(),
+                        node.runs().all().values(),
                         list -> node.connected()
                                 .forEach(peer -> node.transport().send(peer, list)),
                         peer -> node.peers().hasEnded(peer)));
@@ -134,7 +134,7 @@ public final class NodeShutdown {
 
     /** Announces the stop, and ends the jobs. While a run finishes, each other group moves when it is idle. */
     private CompletableFuture<?> stopJobs(Collection<Replica> replicas, Predicate<GroupId> groups) {
-        boolean hasRun = node.colours().hasCalls();
+        boolean hasRun = node.runs().hasCalls();
         for (Replica replica : replicas) {
             announceStop(replica);
             if (hasRun && groups.test(replica.group())) {
@@ -163,7 +163,7 @@ public final class NodeShutdown {
     private void giveAway(Replica replica) {
         if (!replica.guarantees().hasState()) {
             node.loop().tryRun(() -> replica.shutdown().prepareStop(new CompletableFuture<>(), 0));
-        } else if (replica.endReason() == null && node.colours().hasCalls()) {
+        } else if (replica.endReason() == null && node.runs().hasCalls()) {
             if (replica.status().role().leads()
                     && !ReplicaLimits.heirs(replica.status()).isEmpty()) {
                 replica.calls().leadershipTransfers().ask(null);

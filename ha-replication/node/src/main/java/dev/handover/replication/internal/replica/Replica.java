@@ -143,7 +143,7 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
                 ? Duration.ZERO
                 : node.options().timeouts().jobPatience();
         steps.step(new Event.JobPatience(patience.toNanos()));
-        ElectionRuns runs = node.colours().runsOf(group);
+        ElectionRuns runs = node.runs().of(group);
         runs.setHasState(guarantees.hasState());
         shutdown = new ReplicaShutdown(this, news, stopping, new LeaderWork(node.environment(), patience, runs));
         levelRequests = new LevelRequests(this, new LevelOwner());
@@ -187,7 +187,7 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
                         ? SpareSetting.Wish.NEVER
                         : topology.copies().spare(),
                 topology.copies().limit(),
-                node.preferredMoves().unless(() -> node.colours().runsOf(group).delays(Move.PREFERENCE, 0)),
+                node.preferredMoves().unless(() -> node.runs().of(group).delays(Move.PREFERENCE, 0)),
                 guarantees.isElection(),
                 node.loop().detector());
         return new ReplicaProtocol(own, setup, self, store.recovered(), node.environment()::randomUuid);

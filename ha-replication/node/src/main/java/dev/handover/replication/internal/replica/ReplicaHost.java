@@ -2,10 +2,10 @@ package dev.handover.replication.internal.replica;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.replication.internal.colours.ColourClaims;
 import dev.handover.replication.internal.context.NodeContext;
 import dev.handover.replication.internal.history.SitePeers;
 import dev.handover.replication.internal.releases.CheckHost;
+import dev.handover.replication.internal.runs.NodeRuns;
 import dev.handover.replication.protocol.PreferredMoves;
 import dev.handover.replication.transport.Transport;
 import java.util.Set;
@@ -28,8 +28,8 @@ public interface ReplicaHost extends NodeContext, CheckHost {
     /** Returns the planned transfers to preferred nodes. Belongs to the event loop. */
     PreferredMoves preferredMoves();
 
-    /** Returns the blue-green services, and the runs of each election. */
-    ColourClaims colours();
+    /** Returns the running jobs of each election. */
+    NodeRuns runs();
 
     /** Returns whether the leadership may be transferred to a preferred node now. */
     boolean transfersToPreferred();

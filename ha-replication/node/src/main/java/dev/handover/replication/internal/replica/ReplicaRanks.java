@@ -97,7 +97,7 @@ public final class ReplicaRanks implements SlownessMonitor.Group {
     @Override
     public boolean isPatient() {
         return !replica.shutdown().leaderWork().lease().patience().isZero()
-                || !node.colours().runsOf(group()).awaitedByOthers().isEmpty();
+                || !node.runs().of(group()).awaitedByOthers().isEmpty();
     }
 
     @Override

@@ -113,7 +113,7 @@ public final class ElectionRuns {
      * @param ofColour returns the move that blue-green demands; null while this instance may run jobs
      * @param onFinished called when the last scheduled run has ended during such a move
      */
-    public ElectionRuns(Environment environment, Supplier<@Nullable Move> ofColour, Runnable onFinished) {
+    ElectionRuns(Environment environment, Supplier<@Nullable Move> ofColour, Runnable onFinished) {
         this.environment = environment;
         this.ofColour = ofColour;
         this.onFinished = onFinished;

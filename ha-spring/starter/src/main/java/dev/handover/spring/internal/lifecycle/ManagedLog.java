@@ -171,7 +171,7 @@ public final class ManagedLog implements ReplicatedLog {
 
     /** Returns whether a job is in progress on the node, also one in plain Java. */
     boolean nodeHasCalls() {
-        return joined() != null && NodeInternals.of(node).colours().hasCalls();
+        return joined() != null && NodeInternals.of(node).runs().hasCalls();
     }
 
     boolean isSharedState() {
