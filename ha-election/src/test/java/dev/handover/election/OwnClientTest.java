@@ -8,6 +8,7 @@ import dev.handover.FreePort;
 import dev.handover.Tier;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.TcpProxy;
+import dev.handover.election.zookeeper.ZooKeeperAccess;
 import dev.handover.leadership.Leadership;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,6 +46,16 @@ class OwnClientTest {
         }
         Await.until("the threads of Curator end", () -> Thread.getAllStackTraces().keySet().stream()
                 .noneMatch(thread -> thread.getName().contains("Curator")));
+    }
+
+    /** The client's event thread calls {@code reset} when the session expires, also while another thread closes it. */
+    @Test
+    void shouldOpenNoSessionAfterItsClose() {
+        CuratorFramework own =
+                OwnClient.create("127.0.0.1:" + FreePort.next(), Duration.ofSeconds(2), null, ZooKeeperAccess.OPEN);
+        own.start();
+        own.close();
+        assertThatThrownBy(own.getZookeeperClient()::reset).hasMessage("the election is closed");
     }
 
     /** It could not create the chroot of its own connection. */

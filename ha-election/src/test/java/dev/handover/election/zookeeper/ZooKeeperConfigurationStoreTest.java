@@ -40,6 +40,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag(Tier.SYSTEM)
 class ZooKeeperConfigurationStoreTest extends ConfigurationStoreContract {
+    /**
+     * ZooKeeper names the threads of a client after the thread that creates it. This name tells the stores' threads
+     * from those that Curator clients of other tests have left in this JVM.
+     */
+    private static final String THREAD = "store-test";
+
     @TempDir
     static Path directory;
 
@@ -47,6 +53,7 @@ class ZooKeeperConfigurationStoreTest extends ConfigurationStoreContract {
     private static int clusters;
 
     private final List<AutoCloseable> opened = new ArrayList<>();
+    private String formerThreadName;
     private String cluster;
     private ZooKeeperConfigurationStore store;
 
@@ -63,12 +70,15 @@ class ZooKeeperConfigurationStoreTest extends ConfigurationStoreContract {
 
     @BeforeEach
     void begin() {
+        formerThreadName = Thread.currentThread().getName();
+        Thread.currentThread().setName(THREAD);
         cluster = "test/cluster-" + clusters++;
         store = open();
     }
 
     @AfterEach
     void disconnect() throws Exception {
+        Thread.currentThread().setName(formerThreadName);
         store.close();
         for (AutoCloseable one : opened) {
             one.close();
@@ -214,6 +224,7 @@ class ZooKeeperConfigurationStoreTest extends ConfigurationStoreContract {
     @Test
     void shouldCompleteEverythingAndEndItsThreadsOnClose() throws Exception {
         Await.get(store.read(GROUP));
+        assertThat(clientThreads()).contains("handover-zookeeper", THREAD + "-EventThread");
         CompletableFuture<Void> never = store.membership().announce(Samples.member("a", 7101));
         store.close();
         store.close();
@@ -230,9 +241,8 @@ class ZooKeeperConfigurationStoreTest extends ConfigurationStoreContract {
     private List<String> clientThreads() {
         return Thread.getAllStackTraces().keySet().stream()
                 .map(Thread::getName)
-                .filter(name -> name.equals("handover-zookeeper")
-                        || name.contains("-SendThread(")
-                        || name.endsWith("-EventThread"))
+                .filter(name ->
+                        name.matches("handover-zookeeper|(handover-zookeeper|" + THREAD + ")-(Send|Event)Thread.*"))
                 .toList();
     }
 
