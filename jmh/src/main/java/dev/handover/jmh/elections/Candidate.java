@@ -27,8 +27,8 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /**
  * One instance, with the arguments {@code SYSTEM STORE CLUSTER DIRECTORY}. It takes its work from its standard input: a
- * number of jobs, one task that works all the time, or {@link Writes}. Times are those of the monotonic clock, which
- * all processes of a host share.
+ * number of jobs, one task that works all the time, {@link Writes}, or a {@link Colour}. Times are those of the
+ * monotonic clock, which all processes of a host share.
  */
 public final class Candidate {
 
@@ -53,6 +53,7 @@ public final class Candidate {
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         String system = arguments[0];
         Writes writes = null;
+        Colour colour = null;
         if (system.equals(LATCH) || system.equals(ELECTION)) {
             System.out.println("= started");
             in.readLine();
@@ -71,6 +72,8 @@ public final class Candidate {
             String work = in.readLine();
             if (Writes.WORK.equals(work)) {
                 writes = new Writes(node, startNanos, TIMEOUT);
+            } else if (Colour.BLUE.equals(work) || Colour.GREEN.equals(work)) {
+                colour = new Colour(node, work, TIMEOUT);
             } else {
                 join(node, Integer.parseInt(work));
             }
@@ -78,6 +81,8 @@ public final class Candidate {
         System.out.println("= ready");
         if (writes != null) {
             writes.serve(in);
+        } else if (colour != null) {
+            colour.serve(in);
         }
         in.transferTo(Writer.nullWriter());
         Runtime.getRuntime().halt(0);
@@ -111,8 +116,12 @@ public final class Candidate {
                     .cron("0 0 2 1 1 *", ZoneId.of("UTC"))
                     .execute(run -> {});
         }
+        awaitInSync(node, TIMEOUT);
+    }
+
+    static void awaitInSync(HaNode node, Duration timeout) throws Exception {
         for (GroupId group : node.groups()) {
-            node.log(group).orElseThrow().awaitInSync(TIMEOUT).get();
+            node.log(group).orElseThrow().awaitInSync(timeout).get();
         }
     }
 

@@ -80,6 +80,7 @@ public final class FiguresBenchmark {
         handover.put(Figure.ZOOKEEPER_KILL, failovers(Candidate.DISPOSABLE, Fault.KILL));
         handover.put(Figure.ELECTION_KILL, electionFailovers());
         handover.put(Figure.WRITE_GAP, writeGaps());
+        handover.put(Figure.WAY_BACK, waysBack());
         handover.put(Figure.LONE_RESTART, loneRestarts());
     }
 
@@ -187,6 +188,23 @@ public final class FiguresBenchmark {
         return millis;
     }
 
+    /** Returns the times from the order on green until blue is live again. */
+    private List<Long> waysBack() throws IOException, InterruptedException {
+        List<Long> millis = new ArrayList<>();
+        for (int round = 0; round < rounds; round++) {
+            try (Instances cluster = cluster(Candidate.DATABASE)) {
+                RunningJvm blue = cluster.add(Colour.BLUE);
+                RunningJvm green = cluster.add(Colour.GREEN);
+                Thread.sleep(CALM_MILLIS);
+                ask(blue, "release");
+                long ordered = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+                green.send("back");
+                millis.add(ask(blue, "live") - ordered);
+            }
+        }
+        return millis;
+    }
+
     private List<Long> loneRestarts() throws IOException, InterruptedException {
         List<Long> millis = new ArrayList<>();
         try (Instances cluster = cluster(Candidate.DATABASE)) {
@@ -204,7 +222,7 @@ public final class FiguresBenchmark {
         return answer(instance, command);
     }
 
-    /** Returns the answer to a command of {@link Writes}, in milliseconds. */
+    /** Returns the answer to a command of {@link Writes} or {@link Colour}, in milliseconds. */
     private static long answer(RunningJvm instance, String command) throws IOException, InterruptedException {
         return TimeUnit.NANOSECONDS.toMillis(Long.parseLong(Instances.await(instance, command)));
     }

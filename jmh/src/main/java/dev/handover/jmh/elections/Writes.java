@@ -1,6 +1,5 @@
 package dev.handover.jmh.elections;
 
-import dev.handover.GroupId;
 import dev.handover.replication.HaNode;
 import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
@@ -29,9 +28,7 @@ final class Writes {
         map = SharedState.join(node).map("figures");
         map.put("started", "");
         servesAfterNanos = System.nanoTime() - startNanos;
-        for (GroupId group : node.groups()) {
-            node.log(group).orElseThrow().awaitInSync(timeout).get();
-        }
+        Candidate.awaitInSync(node, timeout);
     }
 
     /** Answers each command with nanoseconds, until the input ends. */

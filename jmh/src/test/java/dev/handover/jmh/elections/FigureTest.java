@@ -42,6 +42,7 @@ class FigureTest {
         "ZOOKEEPER_SILENCE, docs/operations/performance.md, | a silent host | TIME",
         "ELECTION_KILL, jmh/features.md, session timeout 10 s | median TIME",
         "WRITE_GAP, README.md, as the median of the kills | TIME",
+        "WAY_BACK, docs/operations/performance.md, the previous version is live again | TIME",
         "LONE_RESTART, docs/operations/performance.md, s start | TIME",
         "LOST_WRITES, docs/operations/losses.md, within the same moment | about TIME of writes"
     })

@@ -51,9 +51,9 @@ final class Drill {
             load.check();
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
-        if (load.acknowledged().total() == before) {
-            throw new DemoFailure("no write was acknowledged within " + LOAD_MILLIS + " ms before the kill");
-        }
+        await(() -> "an acknowledged write before the kill", load::check, infos -> Optional.of(
+                        load.acknowledged().total())
+                .filter(total -> total > before));
         NodeInfo leader = awaitAllInSync(load::check);
         KvNode victim = cluster.node(leader.node());
         List<InetSocketAddress> survivors = new ArrayList<>(cluster.addresses());

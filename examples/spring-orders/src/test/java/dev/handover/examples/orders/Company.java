@@ -228,7 +228,7 @@ final class Company implements AutoCloseable {
     private HttpResponse<String> get(int port, String path) throws IOException, InterruptedException {
         return http.send(
                 HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                        .timeout(Duration.ofSeconds(10))
+                        .timeout(LONG)
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
     }

@@ -1,7 +1,11 @@
 package dev.handover.examples.orders;
 
 import dev.handover.Await;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
@@ -17,7 +21,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Takes the application through failures and releases under load, and checks each step. The script tour runs it. */
+/**
+ * Takes the application through failures and releases under load, and checks the result of each step. It prints times,
+ * and does not judge them, because the machine may be busy. The script tour runs it.
+ */
 final class Tour {
     private static final Set<String> OUTCOMES = Set.of("COMMITTED", "ROLLED_BACK", "ABORTED");
     private static final Pattern ORDER = Pattern.compile("\"id\":([0-9]+),\"item\":\"([^\"]+)\"");
@@ -32,10 +39,29 @@ final class Tour {
     }
 
     public static void main(String[] arguments) throws Exception {
-        System.out.println("Version 1 starts as blue. Logs are in examples/spring-orders/target/tour.");
-        try (Company company = new Company(Path.of("target/tour"), arguments.length > 0)) {
+        Path logs = Path.of("target/tour").toAbsolutePath();
+        System.out.println("Version 1 starts as blue. The logs are in " + logs);
+        try (Company company = new Company(logs, arguments.length > 0)) {
             run(company);
+        } catch (AssertionError | Exception failure) {
+            System.err.println(explain(failure, logs));
+            System.exit(1);
         }
+    }
+
+    /** Returns what went wrong and where the logs are. The details go into a file beside these. */
+    static String explain(Throwable failure, Path logs) throws IOException {
+        StringWriter details = new StringWriter();
+        failure.printStackTrace(new PrintWriter(details));
+        Files.writeString(logs.resolve("tour.log"), details.toString());
+        String reason = (failure instanceof AssertionError ? failure.getMessage() : failure.toString())
+                .lines()
+                .findFirst()
+                .orElse("")
+                .replace(
+                        "not within " + Company.LONG,
+                        "this did not happen in " + Company.LONG.toMinutes() + " minutes");
+        return "The tour has failed: " + reason + "\nThe logs are in " + logs + ". Begin with tour.log.";
     }
 
     static void run(Company company) throws Exception {
@@ -114,7 +140,6 @@ final class Tour {
         check(answer.statusCode() == 200, "the way back was refused: " + answer.body());
         Await.until("blue is live", Company.LONG, () -> traffic("live").equals("blue"));
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - ordered);
-        check(millis < 2000, "the way back took " + millis + " ms");
         await("blue leads", () -> traffic("step").equals("COMMITTED"));
         report("Version 3 was committed, and an operator went back. Version 1 was live after " + millis + " ms", false);
     }
@@ -159,8 +184,10 @@ final class Tour {
         ORDER.matcher(company.orders())
                 .results()
                 .forEach(order -> check(
-                        book.put(order.group(2), Long.valueOf(order.group(1))) == null, "twice: " + order.group()));
-        customers.acknowledged.forEach((item, id) -> check(id.equals(book.get(item)), "lost: order " + id));
+                        book.put(order.group(2), Long.valueOf(order.group(1))) == null,
+                        "an order is in the book twice: " + order.group()));
+        customers.acknowledged.forEach(
+                (item, id) -> check(id.equals(book.get(item)), "the acknowledged order " + id + " is lost"));
         await("everything is shipped", () -> senders().keySet().containsAll(book.values()));
         System.out.println(customers.acknowledged.size() + " orders: none lost, none doubled, all shipped.");
     }
