@@ -191,7 +191,12 @@ enum HandoverMeter {
             "colour",
             "version"),
     WAY_BACK("handover.switch.way.back", "", "1 if an operator can go back to the previous version", "node", "service"),
-    ARCHIVE_REACH("handover.archive.reach", "seconds", "how far back the group can be restored", "group", "node"),
+    ARCHIVE_REACH(
+            "handover.archive.reach",
+            "seconds",
+            "how far back the group can be restored; 0 without an archive",
+            "group",
+            "node"),
     ARCHIVE_BEHIND(
             "handover.archive.behind",
             "entries",

@@ -338,11 +338,13 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
 
         private double reachSeconds(ArchiveStatus status) {
             Instant since = status.restorableSince();
-            return since == null
-                    ? Double.NaN
-                    : Duration.between(
-                                    since, NodeInternals.of(node).environment().now())
-                            .toSeconds();
+            if (since == null) {
+                return Double.NaN;
+            }
+            NodeInternals internals = NodeInternals.of(node);
+            return internals.archivesHistory()
+                    ? Duration.between(since, internals.environment().now()).toSeconds()
+                    : 0;
         }
 
         private Gauge score(HandoverMeter meter, ToDoubleFunction<NodeScore> value) {

@@ -71,6 +71,11 @@ public final class NodeInternals {
         return runtime.wantedVersions();
     }
 
+    /** Returns whether the node has an archive other than the database's table, which keeps only the newest state. */
+    public boolean archivesHistory() {
+        return runtime.options().persistence().outside() != null;
+    }
+
     /** Has the node close the part after its jobs have ended. The part closes the registration when it ends. */
     public Registration closeWithNode(AutoCloseable part) {
         return runtime.shutdown().parts().add(part);
