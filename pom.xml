@@ -9,7 +9,7 @@
   <packaging>pom</packaging>
 
   <name>Handover</name>
-  <description>Embeddable high availability for Java: leader election, one replicated log, failover in milliseconds.</description>
+  <description>Embeddable high availability for Java: leader election, a replicated log, circuit breakers with bulkheads, and active-active or blue-green take-over.</description>
   <inceptionYear>2026</inceptionYear>
   <organization>
     <name>The Handover project</name>

@@ -11,7 +11,7 @@
 
   <artifactId>ha-admin</artifactId>
   <name>Handover: ha-admin</name>
-  <description>Looks at groups and logs, and recovers a group from its last copy.</description>
+  <description>The operator's command-line tool: status, releases, jobs, backups and recovery.</description>
 
   <properties>
     <runnable.main>dev.handover.admin.AdminMain</runnable.main>

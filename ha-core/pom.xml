@@ -11,7 +11,7 @@
 
   <artifactId>ha-core</artifactId>
   <name>Handover core</name>
-  <description>Values, exceptions, ports and events that every module shares.</description>
+  <description>Guards for calls to other services: circuit breakers, bulkheads, time limits and retries. Also leadership, fences and the values that all modules share.</description>
 
   <properties>
     <handover.test.jvms>2</handover.test.jvms>

@@ -11,7 +11,7 @@
 
   <artifactId>ha-election</artifactId>
   <name>Handover election</name>
-  <description>Coordination through ZooKeeper: the configuration store, membership and an embedded server.</description>
+  <description>Leader election on ZooKeeper with Curator: as the configuration store of nodes, or alone, in place of LeaderLatch.</description>
 
   <properties>
     <handover.test.jvms>4</handover.test.jvms>

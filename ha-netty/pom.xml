@@ -11,7 +11,7 @@
 
   <artifactId>ha-netty</artifactId>
   <name>Handover with Netty</name>
-  <description>Everything for plain Java: the transport, all of ha-replication, and the operations port.</description>
+  <description>One dependency for plain Java: the network between nodes, the operations port, and all of ha-replication.</description>
 
   <properties>
     <handover.test.jvms>2</handover.test.jvms>

@@ -12,7 +12,7 @@
   <artifactId>ha-replication-parent</artifactId>
   <packaging>pom</packaging>
   <name>Handover replication, its parts</name>
-  <description>The modules of the replicated log, from the lowest to the highest.</description>
+  <description>The replicated log and what builds on it: elections for jobs, shared state, and active-active and blue-green take-over.</description>
 
   <modules>
     <module>log</module>

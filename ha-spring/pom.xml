@@ -11,7 +11,7 @@
 
   <artifactId>ha-spring</artifactId>
   <name>Handover Spring Boot starter with ZooKeeper</name>
-  <description>The Spring Boot starter together with ZooKeeper, its auto-configuration, and @HandoverTest.</description>
+  <description>Handover for Spring Boot on ZooKeeper: the starter, the auto-configuration of Curator, and @HandoverTest.</description>
 
   <properties>
     <handover.test.jvms>2</handover.test.jvms>

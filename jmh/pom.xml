@@ -11,7 +11,7 @@
 
   <artifactId>jmh</artifactId>
   <name>Handover benchmarks</name>
-  <description>Micro-benchmarks of the hot path.</description>
+  <description>Benchmarks: comparisons with other systems, failover times, and micro-benchmarks.</description>
 
   <properties>
     <!-- neither installed nor published -->

@@ -12,7 +12,7 @@
   <!-- The one dependency of applications, which brings all modules beside it. -->
   <artifactId>ha-replication</artifactId>
   <name>Handover replication</name>
-  <description>The replicated log and everything that builds on it: one dependency for all of it.</description>
+  <description>One dependency for the replicated log, elections for jobs, shared state, and active-active and blue-green take-over.</description>
 
   <properties>
     <handover.module>dev.handover.replication.all</handover.module>

@@ -11,7 +11,7 @@
 
   <artifactId>ha-replication-log</artifactId>
   <name>Handover log</name>
-  <description>The protocol core without I/O, and the log on disk.</description>
+  <description>The protocol core without I/O, the log on disk, voters, and the link between sites.</description>
 
   <properties>
     <handover.module>dev.handover.replication.log</handover.module>

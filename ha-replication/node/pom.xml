@@ -11,7 +11,7 @@
 
   <artifactId>ha-replication-node</artifactId>
   <name>Handover node</name>
-  <description>The node that applications use: HaNode, ReplicatedLog, StateMachine.</description>
+  <description>The node that applications use: HaNode, ReplicatedLog, StateMachine, and scheduled jobs.</description>
 
   <properties>
     <handover.module>dev.handover.replication</handover.module>

@@ -11,7 +11,7 @@
 
   <artifactId>ha-replication-testkit</artifactId>
   <name>Handover test kit</name>
-  <description>Whole clusters in one JVM, for the tests of applications and of Handover itself.</description>
+  <description>Checks of state machines, and whole clusters in one JVM, for the tests of applications and of Handover itself.</description>
 
   <properties>
     <handover.module>dev.handover.testkit</handover.module>

@@ -12,7 +12,7 @@
 
   <artifactId>ha-spring-boot-starter</artifactId>
   <name>Handover Spring Boot starter</name>
-  <description>Auto-configuration that gives a Spring Boot application a HaNode from a few properties.</description>
+  <description>Annotations and auto-configuration for jobs, state machines, guards, blue-green releases, sessions and caches in Spring Boot.</description>
 
   <!-- Tests that need ZooKeeper or @HandoverTest, and those of whole applications, are in ha-spring. -->
   <properties>

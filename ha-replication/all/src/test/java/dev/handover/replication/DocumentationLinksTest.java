@@ -40,13 +40,22 @@ class DocumentationLinksTest {
 
     @Test
     void shouldLinkOnlyToFilesAndHeadingsThatExist() throws IOException {
-        List<Path> pages = files(ROOT, 1, ".md");
+        List<Path> pages = files(ROOT, 2, ".md");
         pages.addAll(files(ROOT.resolve("docs"), 9, ".md"));
         pages.addAll(files(ROOT.resolve("examples"), 2, ".md"));
-        pages.addAll(files(ROOT.resolve("jmh"), 1, ".md"));
 
         assertThat(pages).contains(ROOT.resolve("README.md"), ROOT.resolve("CONTRIBUTING.md"));
         assertThat(deadLinks(pages)).isEmpty();
+    }
+
+    @Test
+    void shouldLinkTheReadmeOfEachTopLevelModule() throws IOException {
+        assertThat(files(ROOT, 2, "pom.xml"))
+                .map(pom -> ROOT.relativize(pom.getParent()).toString())
+                .filteredOn(module -> !module.isEmpty())
+                .contains("ha-core")
+                .allSatisfy(module -> assertThat(ProjectFiles.page("internals/architecture.md"))
+                        .contains("(../../" + module + "/README.md)"));
     }
 
     @Test
