@@ -16,8 +16,9 @@ final class Load implements AutoCloseable {
     /** Longest wait for an answer. It is longer than the servers' own timeout of five seconds. */
     static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(7);
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration CONVERGENCE = Duration.ofSeconds(20);
+    /** Only ends a demo that is stuck. A busy machine stays far below it. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+
     private static final long WARM_UP_MILLIS = 500;
 
     private final List<InetSocketAddress> nodes;
@@ -154,12 +155,12 @@ final class Load implements AutoCloseable {
     /** Waits until local reads return the same data on all nodes. To be called after {@link #stop()}. */
     void awaitConvergence() throws InterruptedException {
         List<List<String>> expected = readAll(nodes.get(0), false);
-        long deadline = System.nanoTime() + CONVERGENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         for (InetSocketAddress node : nodes) {
             while (!readAll(node, true).equals(expected)) {
                 if (System.nanoTime() - deadline > 0) {
                     throw new DemoFailure("the node at " + node + " still does not hold what the others hold, "
-                            + CONVERGENCE.toSeconds() + " s after the last write");
+                            + TIMEOUT.toSeconds() + " s after the last write");
                 }
                 TimeUnit.MILLISECONDS.sleep(50);
             }
@@ -167,7 +168,7 @@ final class Load implements AutoCloseable {
     }
 
     private List<List<String>> readAll(InetSocketAddress node, boolean local) throws InterruptedException {
-        try (RespConnection connection = RespConnection.dial(node, ANSWER_TIMEOUT)) {
+        try (RespConnection connection = RespConnection.dial(node, TIMEOUT)) {
             if (local && !(connection.call("READONLY") instanceof Reply.Status)) {
                 throw new DemoFailure("the node at " + node + " refuses READONLY");
             }

@@ -101,8 +101,8 @@ final class Balancer implements AutoCloseable {
                 URI.create("http://127.0.0.1:" + instance + path).toURL().openConnection();
         call.setRequestProperty("Connection", "close");
         call.setRequestProperty("Accept", "*/*");
-        call.setConnectTimeout(1000);
-        call.setReadTimeout(30_000);
+        call.setConnectTimeout((int) Company.LONG.toMillis());
+        call.setReadTimeout((int) Company.LONG.toMillis());
         return call;
     }
 

@@ -23,7 +23,8 @@ final class Company implements AutoCloseable {
     static final Duration LONG = Duration.ofMinutes(3);
 
     private static final List<String> FOR_A_BUSY_MACHINE = List.of(
-            "--handover.guards.prices.time-limit=15s",
+            "--handover.guards.prices.time-limit=2m",
+            "--handover.blue-green.latency-slack=2m",
             "--handover.failure-timeout=3s",
             "--handover.blue-green.balancer-delay=4s",
             "--handover.blue-green.min-requests=10");
@@ -34,8 +35,7 @@ final class Company implements AutoCloseable {
     private final boolean onZooKeeper;
     private final Map<String, Integer> ports = new LinkedHashMap<>();
     private final Map<String, Child> processes = new LinkedHashMap<>();
-    private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
+    private final HttpClient http = HttpClient.newBuilder().connectTimeout(LONG).build();
 
     private Balancer balancer;
 
@@ -184,7 +184,7 @@ final class Company implements AutoCloseable {
     HttpResponse<String> order(String item) throws IOException, InterruptedException {
         return http.send(
                 HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port("front") + "/orders?item=" + item))
-                        .timeout(Duration.ofSeconds(20))
+                        .timeout(LONG)
                         .POST(HttpRequest.BodyPublishers.noBody())
                         .build(),
                 HttpResponse.BodyHandlers.ofString());

@@ -62,7 +62,7 @@ final class Customers implements AutoCloseable {
 
     void stop() {
         stop = true;
-        Await.until("the clients end", () -> clients.stream().noneMatch(Thread::isAlive));
+        Await.until("the clients end", Company.LONG, () -> clients.stream().noneMatch(Thread::isAlive));
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -115,10 +116,19 @@ final class Tour {
     }
 
     private void restartAnInstance() {
-        String leader = Await.value("a leader", company::leader, Objects::nonNull);
+        String leader = leader();
         company.stop(leader);
         start(company, "blue", 1, leader);
         report("The leader was stopped and replaced", false);
+    }
+
+    private String leader() {
+        AtomicReference<String> leader = new AtomicReference<>();
+        await("an instance leads", () -> {
+            leader.set(company.leader());
+            return leader.get() != null;
+        });
+        return leader.get();
     }
 
     private void releaseABadVersion() throws Exception {
@@ -174,7 +184,7 @@ final class Tour {
     }
 
     private void killTheLeader() {
-        company.kill(Await.value("a leader", company::leader, Objects::nonNull));
+        company.kill(leader());
         report("The leader was killed, and the other instance continues", true);
     }
 
