@@ -194,7 +194,7 @@ enum HandoverMeter {
     ARCHIVE_REACH(
             "handover.archive.reach",
             "seconds",
-            "how far back the group can be restored; 0 without an archive",
+            "how far back the group can be restored; 0 if only the database keeps it",
             "group",
             "node"),
     ARCHIVE_BEHIND(

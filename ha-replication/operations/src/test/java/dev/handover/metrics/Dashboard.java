@@ -53,7 +53,7 @@ final class Dashboard {
                     ZERO_IS_GOOD),
             new Panel(
                     "Restorable for",
-                    "How far back all groups can be restored. Without an archive, only the newest state is kept",
+                    "How far back all groups can be restored. The database alone keeps only the newest state",
                     "min(max by (job, group) (handover_archive_reach_seconds{@} >= 0))",
                     "archive",
                     SECONDS + ", " + NEUTRAL));
