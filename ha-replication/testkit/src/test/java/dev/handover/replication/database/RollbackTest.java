@@ -11,12 +11,16 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.StoreRefusedException;
 import dev.handover.replication.register.Register;
+import dev.handover.replication.register.RegisterChange.Decision;
 import dev.handover.testkit.internal.database.SimulatedDatabase;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A database that loses what it has committed is noticed, once, and the store continues. */
 class RollbackTest extends DatabaseScenario {
@@ -113,6 +117,49 @@ class RollbackTest extends DatabaseScenario {
         pass(10);
 
         assertThat(rows()).contains("m/a");
+        assertThat(seen).isEmpty();
+    }
+
+    /** A node renews its row while the clock is wrong, and the other one never sees that time. */
+    @ParameterizedTest
+    @ValueSource(longs = {3600, -3600})
+    void shouldTakeNoShortJumpOfTheDatabasesClockForARollback(long seconds) throws Exception {
+        List<String> seen = rollbacksOf(announced("a"));
+        announced("b");
+        announced("c");
+
+        for (int jump = 0; jump < 40; jump++) {
+            pass(23);
+            database.shiftClock(Duration.ofSeconds(seconds));
+            pass(1);
+            database.shiftClock(Duration.ofSeconds(-seconds));
+        }
+
+        assertThat(seen).isEmpty();
+        assertThat(rows()).containsExactly("m/a", "m/b", "m/c");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldTakeNoJumpOfTheDatabasesClockDuringItsOwnOutageForARollback(boolean deletes) throws Exception {
+        DatabaseStore store = announced("a");
+        DatabaseStore other = announced("b");
+        List<String> seen = rollbacksOf(store);
+        store.records().watch("note", record -> {});
+
+        for (int jump = 0; jump < 5; jump++) {
+            put(other, "r/note", "x");
+            pass(70);
+            database.cut(process(store));
+            if (deletes) {
+                Await.get(other.registers().change("r/note", present -> Decision.store(null, true)));
+            }
+            database.shiftClock(Duration.ofHours(1));
+            pass(30);
+            database.mend(process(store));
+            pass(10);
+        }
+
         assertThat(seen).isEmpty();
     }
 

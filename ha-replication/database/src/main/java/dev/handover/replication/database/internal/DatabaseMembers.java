@@ -223,7 +223,7 @@ public final class DatabaseMembers implements Membership {
                 known.remove(gone.name());
                 return removed;
             });
-        } else if (nowNanos - purgeNanos >= 0) {
+        } else if (nowNanos - purgeNanos >= 0 && list.isSteadyFor(Timing.REMOVAL_MILLIS)) {
             purgeNanos = nowNanos + purgeIntervalNanos();
             remove(table -> table.purge(RegisterRecords.PREFIX, Timing.REMOVAL_MILLIS), count -> false);
         }

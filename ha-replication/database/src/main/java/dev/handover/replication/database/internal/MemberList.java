@@ -2,6 +2,7 @@ package dev.handover.replication.database.internal;
 
 import dev.handover.coordination.Member;
 import dev.handover.logging.Loggers;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,6 +25,13 @@ final class MemberList {
     /** A row that was decoded. Its member is null if it cannot be read. */
     private record Decoded(long stamp, @Nullable Member member) {}
 
+    /** One state of a row. Each renewal makes another. */
+    private record Renewal(long stamp, int version) {
+        Renewal(Row row) {
+            this(row.stamp(), row.version());
+        }
+    }
+
     private final KnownRows known;
     private SortedMap<String, Decoded> listed = new TreeMap<>();
     private @Nullable List<Member> members;
@@ -40,6 +48,8 @@ final class MemberList {
     private long workedMillis;
     /** When the row of each listed node was last found renewed, by that clock. */
     private final Map<String, Long> renewedMillis = new TreeMap<>();
+    /** When a poll has first shown each row as it is now, by that clock. */
+    private Map<Renewal, Long> seenMillis = Map.of();
 
     MemberList(KnownRows known) {
         this.known = known;
@@ -65,23 +75,37 @@ final class MemberList {
         hasPolled = true;
         polledMillis = nowMillis;
         hasLostRows &= !isSteady();
+        Map<Renewal, Long> before = seenMillis;
+        seenMillis = new HashMap<>();
+        for (Row row : known.withPrefix(KnownRows.MEMBERS)) {
+            seenMillis.put(new Renewal(row), before.getOrDefault(new Renewal(row), workedMillis));
+        }
     }
 
     /** Returns whether the database has worked for so long that each running node has renewed its row. */
     private boolean isSteady() {
-        return !interrupted && polledMillis - steadySinceMillis >= Timing.EXPIRY_MILLIS;
+        return isSteadyFor(Timing.EXPIRY_MILLIS);
+    }
+
+    /** Returns whether the database has worked for this time, without a jump of its clock. */
+    boolean isSteadyFor(long millis) {
+        return !interrupted && polledMillis - steadySinceMillis >= millis;
     }
 
     private long ageMillis(Row row) {
         return Math.abs(polledMillis - row.writtenMillis()); // the clock may have been set back
     }
 
-    /** Returns the row of a node that has been gone for long; null if there is none. */
+    /**
+     * Returns a row that this process has long seen unchanged; null if there is none. The time in the row does not
+     * count: the clock may have been wrong, and a node that misses its row too early takes that for a rollback.
+     */
     @Nullable
     Row abandoned() {
         return isSteady()
                 ? known.withPrefix(KnownRows.MEMBERS).stream()
-                        .filter(row -> ageMillis(row) >= Timing.REMOVAL_MILLIS)
+                        .filter(row -> workedMillis - seenMillis.getOrDefault(new Renewal(row), workedMillis)
+                                >= Timing.REMOVAL_MILLIS)
                         .findFirst()
                         .orElse(null)
                 : null;
