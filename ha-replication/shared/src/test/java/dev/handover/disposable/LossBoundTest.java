@@ -10,6 +10,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.handover.OverloadedException;
+import dev.handover.Role;
 import dev.handover.Tier;
 import dev.handover.archive.internal.database.ArchiveTable;
 import dev.handover.disposable.Pods.Pod;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** The archive fails while the database answers. What can be lost is bounded (D6), and no loss is silent. */
@@ -108,6 +111,29 @@ class LossBoundTest {
         Pod next = pods.start(1).get(0);
         old.stop();
         pods.pass(3);
+
+        assertThatThrownBy(() -> next.put("k", "refused")).hasCauseInstanceOf(OverloadedException.class);
+    }
+
+    /** A busy instance handles several messages in one turn, and so becomes a standby with its first batch. */
+    @ParameterizedTest
+    @ValueSource(ints = {20, 50, 100, 200, 400})
+    void shouldGiveANewStandbyNoFurtherTime(int microsPerTurn) {
+        pods.hasOtherArchive = true;
+        List<Pod> old = pods.start(3);
+        pods.pass(5);
+        pods.database.lock(ArchiveTable.NAME, any -> true);
+        writeFor(old.get(0), 26);
+        Pod next = pods.begin();
+        pods.await(Duration.ofSeconds(2), "a standby", () -> {
+            next.process.resume();
+            pods.simulator.sleep(Duration.ofNanos(1000L * microsPerTurn));
+            next.process.pause();
+            return next.status(STATE).role() == Role.STANDBY;
+        });
+        next.process.resume();
+        old.forEach(Pod::stop);
+        pods.pass(5);
 
         assertThatThrownBy(() -> next.put("k", "refused")).hasCauseInstanceOf(OverloadedException.class);
     }

@@ -66,9 +66,20 @@ final class StuckArchive implements Procedure {
         if (world.leadingSite().archive == null) { // a node does not start without its volume
             world.counts.add("instances are replaced while the archive is stuck");
             List<Machine> old = world.machines();
-            world.platform.add(3);
-            world.sleep(3000);
+            keepBusy(world.platform.add(3));
+            world.sleep(2500);
             world.platform.remove(old, Outages.Ending.STOP);
+        }
+    }
+
+    /** A busy instance handles several messages in one turn, so that it catches up and changes its role at once. */
+    private void keepBusy(List<Machine> machines) {
+        List<Instance> instances = machines.stream().map(Machine::instance).toList();
+        for (int turn = 0; turn < 25; turn++) {
+            instances.forEach(Instance::pause);
+            world.sleep(20);
+            instances.forEach(Instance::resume);
+            world.simulator.sleep(Duration.ofNanos(world.random.nextInt(400_000)));
         }
     }
 
