@@ -195,6 +195,8 @@ final class Bank implements AutoCloseable {
         ReplicatedLog log;
         BlueGreen service;
         private CompletableFuture<?> readiness;
+        /** When its replay was checked; 0 before. With a colour, it is ready only later. */
+        long checkedNanos;
 
         private Pod(String name, String version, Set<Trait> traits) {
             this.name = name;
@@ -211,7 +213,8 @@ final class Bank implements AutoCloseable {
             node = builder.start();
             node.events().subscribe(events::add);
             log = node.join(GROUP, account);
-            CompletableFuture<?> inSync = log.awaitInSync(Duration.ofMinutes(20));
+            CompletableFuture<?> inSync =
+                    log.awaitInSync(Duration.ofMinutes(20)).thenRun(() -> checkedNanos = simulator.nowNanos());
             if (name.matches("(blue|green)\\d*")) {
                 process.park(Duration.ofSeconds(3).toNanos()); // the colour is known only after the replay
                 service = BlueGreen.builder(node, "bank")

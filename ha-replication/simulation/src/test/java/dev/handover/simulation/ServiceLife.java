@@ -58,7 +58,6 @@ final class ServiceLife {
         Release release;
         Pod pod;
         long startedNanos;
-        long readyNanos;
         long faultedNanos;
         boolean isStopping;
         CompletableFuture<String> audit = CompletableFuture.completedFuture("");
@@ -177,7 +176,6 @@ final class ServiceLife {
         }
         slot.release = release;
         slot.startedNanos = now();
-        slot.readyNanos = 0;
         slot.faultedNanos = 0;
         slot.isStopping = false;
         slot.audit = CompletableFuture.completedFuture("");
@@ -358,7 +356,6 @@ final class ServiceLife {
             assertThat(slot.audit.join()).isEmpty();
         }
         if (slot.isReady()) {
-            slot.readyNanos = slot.readyNanos == 0 ? now() : slot.readyNanos;
             if (slot.audit.isDone()) { // a follower with another setting is wrong until it reads the record
                 slot.audit = bookings.audit(slot.pod, releases == SETTINGS ? Bookings.UNRECORDED_NANOS : 0);
             }
@@ -387,7 +384,7 @@ final class ServiceLife {
             boolean differs = !booking.isFinal() || booking.isAccepted != accepts;
             // It applies a command before the record only under a leader of its build, and only after its replay.
             boolean isEarly = booking.toldNanos > slot.startedNanos && (releases == SETTINGS || booking.isExposed());
-            boolean isChecked = slot.readyNanos != 0 && booking.toldNanos < slot.readyNanos - 1_000_000_000L;
+            boolean isChecked = booking.toldNanos < slot.pod.checkedNanos - 1_000_000_000L;
             if (differs && !isChecked && (!accepts || isEarly)) {
                 return true;
             }
