@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.CommandRejectedException;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.ReplicaFaultedException;
 import dev.handover.Role;
 import dev.handover.event.HaEvent;
 import dev.handover.internal.BuildIdentity;
@@ -251,7 +252,21 @@ final class Bank implements AutoCloseable {
 
         /** Returns whether the amount was accepted. */
         boolean book(int amount) {
+            return count(amount, ended(log.submit(new byte[] {(byte) amount})));
+        }
+
+        /** A laxer leader may accept the amount. This instance can then stop itself before it has answered. */
+        void bookOrStop(int amount) {
             CompletableFuture<byte[]> answer = ended(log.submit(new byte[] {(byte) amount}));
+            if (answer.handle((result, failure) -> failure).join() instanceof ReplicaFaultedException) {
+                stopsItself("rejects the command at index");
+                acknowledged += amount;
+            } else {
+                count(amount, answer);
+            }
+        }
+
+        private boolean count(int amount, CompletableFuture<byte[]> answer) {
             if (answer.isCompletedExceptionally()) {
                 assertThatThrownBy(answer::join).hasCauseInstanceOf(CommandRejectedException.class);
                 return false;

@@ -345,9 +345,11 @@ enum ReleaseStory {
             Pod lax = bank.start("b", "1").ready();
             strict.trickle(1);
             CompletableFuture<?> transfer = transferWithSlowVoters(bank, strict, lax);
-            while (!transfer.isDone()) {
-                strict.book(lax.log.status().role().leads() ? SMALL : LARGE);
+            // The amounts alternate, so that the total tells a held command from the rejected one before it.
+            for (int i = 0; !transfer.isDone() && !lax.log.status().role().leads(); i++) {
+                strict.bookOrStop(LARGE - i % 2);
             }
+            bank.ended(transfer);
             lax.hasEverything();
         }
     },
