@@ -93,6 +93,15 @@ public interface ArchiveSource {
     }
 
     /**
+     * Returns whether the replica follows another history than this one. Ask after entries were read: they may already
+     * be those of the next history.
+     */
+    default boolean hasLeft(UUID lineage) {
+        Configuration now = lastConfiguration();
+        return now != null && !now.lineage().equals(lineage);
+    }
+
+    /**
      * Has a disposable group begin a new history, because the archive has other entries of this one. Blocks.
      *
      * @throws IOException if the configuration store does not answer

@@ -149,7 +149,7 @@ final class Repair {
                     }
                 }
             }
-            if (newest != null) {
+            if (newest != null && !source.hasLeft(history.lineage())) {
                 long epoch = Math.max(newest.epoch(), configuration.epoch());
                 history.add(objects.log(begin, next - 1, epoch, newest.timestamp(), entries));
             }

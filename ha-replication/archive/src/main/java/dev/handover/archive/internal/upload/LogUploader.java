@@ -113,7 +113,10 @@ final class LogUploader {
         }
     }
 
-    private Stored store(EntryWriter entries, Configuration configuration) throws IOException {
+    private @Nullable Stored store(EntryWriter entries, Configuration configuration) throws IOException {
+        if (source.hasLeft(configuration.lineage())) {
+            return null;
+        }
         long epoch = Math.max(entries.lastEpoch(), configuration.epoch());
         boolean fast = entries.isFull() && entries.lastTimestamp() - entries.beginMillis() < FAST_MILLIS;
         Stored stored =

@@ -23,7 +23,18 @@ import org.junit.jupiter.api.Test;
 class DisposableArchiveTest {
     private static final UUID NEXT = UUID.fromString("6f1c2f3e-0000-4000-8000-000000000002");
 
-    private static final class Store extends MemoryStore implements NewestStateStore {}
+    private static final class Store extends MemoryStore implements NewestStateStore {
+        /** Happens once, while a node waits for a list. */
+        Runnable meanwhile = () -> {};
+
+        @Override
+        public Page list(String prefix, String after) throws IOException {
+            Runnable once = meanwhile;
+            meanwhile = () -> {};
+            once.run();
+            return super.list(prefix, after);
+        }
+    }
 
     private final Store store = new Store();
     private final List<ArchiveStep> steps = new ArrayList<>();
@@ -57,6 +68,37 @@ class DisposableArchiveTest {
 
         assertThat(archiver.complete(10)).isTrue();
         assertThat(restorable(FakeSource.LINEAGE)).containsExactly("0-10");
+    }
+
+    /** The instance was cut off from everything, and its peers answer sooner than the store. */
+    @Test
+    void shouldNotUploadEntriesOfTheNextHistoryToThePreviousOne() throws IOException {
+        FakeSource source = source("a", 10);
+        GroupArchiver archiver = archiver(source);
+        archiver.verify();
+        store.meanwhile = () -> followNextHistory(source);
+
+        archiver.step();
+        archiver.step();
+
+        assertThat(restorable(FakeSource.LINEAGE)).containsExactly("0-10");
+        assertThat(restorable(NEXT)).containsExactly("0-15");
+    }
+
+    @Test
+    void shouldNotCompleteAHistoryWithEntriesOfTheNextOne() throws IOException {
+        FakeSource source = source("a", 10);
+        GroupArchiver archiver = archiver(source);
+        store.meanwhile = () -> followNextHistory(source);
+
+        assertThat(archiver.complete(15)).isFalse();
+        assertThat(restorable(FakeSource.LINEAGE)).containsExactly("0-10");
+    }
+
+    private static void followNextHistory(FakeSource source) {
+        source.lineage = NEXT;
+        source.epoch = 9;
+        source.commit(5);
     }
 
     @Test
