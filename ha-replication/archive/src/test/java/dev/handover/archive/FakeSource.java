@@ -41,6 +41,8 @@ public final class FakeSource implements ArchiveSource, SnapshotStore {
     public volatile @Nullable UUID storedLineage;
 
     public volatile boolean isDisposable;
+    /** Whether the configuration store does not answer. */
+    public volatile boolean isCutOff;
 
     private volatile ReplicaId leader;
     private long firstIndex = 1;
@@ -133,7 +135,10 @@ public final class FakeSource implements ArchiveSource, SnapshotStore {
     }
 
     @Override
-    public UUID storedLineage() {
+    public UUID storedLineage() throws IOException {
+        if (isCutOff) {
+            throw new IOException("the configuration store does not answer");
+        }
         UUID other = storedLineage;
         return other == null ? lineage : other;
     }

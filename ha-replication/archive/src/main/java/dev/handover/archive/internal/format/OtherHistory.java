@@ -22,11 +22,16 @@ public record OtherHistory(UUID lineage, End end, long sinceMillis, boolean grow
         }
 
         public long epoch() {
-            return Stream.of(log, snapshot, manifest)
-                    .flatMap(name -> ArchiveName.parse(name).stream())
-                    .mapToLong(ArchiveName::epoch)
-                    .max()
-                    .orElse(0);
+            return names().mapToLong(ArchiveName::epoch).max().orElse(0);
+        }
+
+        /** Returns the log time of the last archived entry. */
+        public long timeMillis() {
+            return names().mapToLong(ArchiveName::timeMillis).max().orElse(0);
+        }
+
+        private Stream<ArchiveName> names() {
+            return Stream.of(log, snapshot, manifest).flatMap(name -> ArchiveName.parse(name).stream());
         }
     }
 }

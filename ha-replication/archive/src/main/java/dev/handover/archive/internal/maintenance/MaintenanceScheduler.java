@@ -68,6 +68,7 @@ public final class MaintenanceScheduler {
     /** Looks take at most one part of the time in this number. */
     private static final long CHECK_SHARE = 50;
 
+    private final Environment environment;
     private final ArchiveSource source;
     private final ArchiveSettings settings;
     private final ArchiveStore store;
@@ -118,6 +119,7 @@ public final class MaintenanceScheduler {
             BlockedReporter blocked,
             Reporter reporter,
             LongSupplier clock) {
+        this.environment = environment;
         this.blocked = blocked;
         this.source = source;
         this.settings = settings;
@@ -131,7 +133,7 @@ public final class MaintenanceScheduler {
                 : null;
         nextNanos = clock.getAsLong();
         lookNanos = nextNanos;
-        others = new OtherHistories(store, source.group(), reporter, nextNanos);
+        others = new OtherHistories(store, source, reporter, nextNanos);
     }
 
     /** Begins the maintenance of a history. */
@@ -368,7 +370,7 @@ public final class MaintenanceScheduler {
         }
         if (isNew) {
             isNew = false;
-            others.reset(nowNanos);
+            others.reset(nowNanos, environment.currentTimeMillis());
         }
         try {
             others.checkForNewObjects(current, archivedTo, nowNanos);

@@ -1,6 +1,8 @@
 package dev.handover.archive.internal.maintenance;
 
+import dev.handover.Configuration;
 import dev.handover.GroupId;
+import dev.handover.archive.ArchiveSource;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.internal.format.ArchiveAge;
 import dev.handover.archive.internal.format.ArchiveHistory;
@@ -25,7 +27,8 @@ import java.util.concurrent.TimeUnit;
  * The other histories of a group in the same place. Most ended before the present one began, with a restore or a forced
  * recovery. They are deleted after the retention. If objects are still added to a history, another cluster archives
  * there, for example a copy that was restored from this archive with all of its settings. That is reported, and such a
- * history is never deleted.
+ * history is never deleted. An instance of this cluster that was cut off can also add to the history that it has
+ * known. That is not reported.
  *
  * <p>{@link #shared} is called by any thread, other methods by one thread at a time.
  */
@@ -45,6 +48,7 @@ final class OtherHistories {
     private static final long FORGET_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private final ArchiveStore store;
+    private final ArchiveSource source;
     private final GroupId group;
     private final MaintenanceScheduler.Reporter reporter;
     private final Map<UUID, End> ends = new TreeMap<>();
@@ -56,12 +60,14 @@ final class OtherHistories {
 
     private boolean looked;
     private long sinceNanos;
+    private long sinceMillis;
     private volatile long nextNanos;
     private volatile String shared = "";
 
-    OtherHistories(ArchiveStore store, GroupId group, MaintenanceScheduler.Reporter reporter, long nowNanos) {
+    OtherHistories(ArchiveStore store, ArchiveSource source, MaintenanceScheduler.Reporter reporter, long nowNanos) {
         this.store = store;
-        this.group = group;
+        this.source = source;
+        group = source.group();
         this.reporter = reporter;
         nextNanos = nowNanos;
     }
@@ -70,7 +76,8 @@ final class OtherHistories {
      * Starts again, because this node begins to archive, or archives another history. Earlier growth has no meaning
      * then.
      */
-    void reset(long nowNanos) {
+    void reset(long nowNanos, long nowMillis) {
+        sinceMillis = nowMillis;
         ends.clear();
         grownNanos.clear();
         looked = false;
@@ -98,10 +105,10 @@ final class OtherHistories {
         for (UUID lineage : all) {
             End before = ends.get(lineage);
             End now = end(lineage, before == null ? End.NONE : before);
-            ends.put(lineage, now);
-            if (looked && now.isBehind(before == null ? End.NONE : before)) {
+            if (looked && now.isBehind(before == null ? End.NONE : before) && isOfAnotherCluster(now, present)) {
                 grownNanos.put(lineage, nowNanos);
             }
+            ends.put(lineage, now);
         }
         if (!looked) {
             looked = true;
@@ -112,6 +119,18 @@ final class OtherHistories {
         if (!all.isEmpty() && nowNanos - sinceNanos < SOON_FOR_NANOS) {
             nextNanos = nowNanos + SOON_NANOS;
         }
+    }
+
+    /**
+     * Returns false if an instance that was cut off explains the new end of a history. Such an instance commits nothing
+     * after its group has begun a later history. If it is this one, the configuration store has another lineage.
+     *
+     * @throws IOException if the configuration store does not answer, so that the next look decides
+     */
+    private boolean isOfAnotherCluster(End end, UUID present) throws IOException {
+        Configuration own = source.configuration();
+        boolean isLate = own != null && end.epoch() < own.epoch() && end.timeMillis() < sinceMillis;
+        return !source.isDisposable() || !isLate && present.equals(source.storedLineage());
     }
 
     /**

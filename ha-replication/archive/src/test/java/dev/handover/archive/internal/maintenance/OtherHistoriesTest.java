@@ -60,12 +60,16 @@ class OtherHistoriesTest {
     }
 
     private void store(UUID lineage, long epoch, long first) throws IOException {
+        store(lineage, epoch, first, 1_000);
+    }
+
+    private void store(UUID lineage, long epoch, long first, long timeMillis) throws IOException {
         EntryWriter entries = new EntryWriter();
         for (long i = first; i < first + 5; i++) {
             entries.add(RestoreTestArchive.entry(i));
         }
         new ObjectWriter(Environment.SYSTEM, store, KeyRing.NONE, GROUP, lineage, NodeId.of("a"))
-                .log(first, first + 4, epoch, 1_000, entries);
+                .log(first, first + 4, epoch, timeMillis, entries);
     }
 
     private void commit() {
@@ -200,6 +204,48 @@ class OtherHistoriesTest {
         pass(Duration.ofMinutes(70));
         assertThat(steps()).containsExactly(ArchiveStep.STARTED, ArchiveStep.SHARED, ArchiveStep.UNSHARED);
         assertThat(archiver.status().shared()).isEmpty();
+    }
+
+    private void beginAsDisposableInstance() {
+        source.isDisposable = true;
+        commit();
+        pass(Duration.ofMinutes(1));
+    }
+
+    @Test
+    void shouldNotReportWhatAFormerInstanceAddsLate() throws IOException {
+        beginAsDisposableInstance();
+        store(OLD, 2, 6);
+        store.putIfAbsent(quietManifest(1), new ByteArrayInputStream(new byte[100]));
+        pass(Duration.ofMinutes(2));
+        assertThat(steps()).containsExactly(ArchiveStep.STARTED);
+
+        store(OLD, 2, 11, System.currentTimeMillis());
+        pass(Duration.ofSeconds(20));
+        assertThat(steps()).as("after a new write").containsExactly(ArchiveStep.STARTED, ArchiveStep.SHARED);
+    }
+
+    @Test
+    void shouldNotReportItsSuccessorsWhileItIsCutOff() throws IOException {
+        beginAsDisposableInstance();
+        source.isCutOff = true;
+        source.storedLineage = new UUID(4, 4);
+        store(source.storedLineage, 9);
+        pass(Duration.ofMinutes(2));
+        source.isCutOff = false;
+        pass(Duration.ofMinutes(2));
+        assertThat(steps()).containsExactly(ArchiveStep.STARTED);
+    }
+
+    @Test
+    void shouldReportAnIdleCopyWhenItsOwnDatabaseAnswersAgain() throws IOException {
+        beginAsDisposableInstance();
+        source.isCutOff = true;
+        store(new UUID(4, 4), 9);
+        pass(Duration.ofMinutes(2));
+        source.isCutOff = false;
+        pass(Duration.ofMinutes(2));
+        assertThat(steps()).containsExactly(ArchiveStep.STARTED, ArchiveStep.SHARED);
     }
 
     /** That of a cluster that was set up with copied settings. */
