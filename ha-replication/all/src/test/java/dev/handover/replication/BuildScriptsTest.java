@@ -68,6 +68,16 @@ class BuildScriptsTest {
                 .doesNotContain("PASSED");
     }
 
+    /** Failsafe adds its results to the summary that it finds, and then judges the sum. */
+    @Test
+    void shouldNotFailAStageByTheSummaryOfAnEarlierOne() throws IOException {
+        String summary = "target/failsafe-reports/failsafe-summary.xml";
+        String failsafe = "[ ! -e %1$s ] || exit 1; mkdir -p $(dirname %1$s); touch %1$s".formatted(summary);
+
+        assertThat(passingCi("long", "kubernetes").env("DURING_MAVEN", failsafe).succeed())
+                .contains("kubernetes: passed");
+    }
+
     @Test
     void shouldNameTheLineOfTheTestThatWaitedTooLong() throws IOException {
         String trace = "timed out" + "\n at dev.handover.Await.until(Await.java:1)".repeat(3)
