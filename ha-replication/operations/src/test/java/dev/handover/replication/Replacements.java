@@ -34,11 +34,13 @@ final class Replacements {
             Map.entry("Epochs.starts", 1000),
             Map.entry("ReplicaLog.tail", 1000),
             Map.entry("LogEntry.head", 1000),
-            Map.entry("Checkpoints.byIndex", 128),
             Map.entry("WindowedMinimum.floors", 200));
 
     /** Each replacement adds about four objects to the archive, which merges them when there are many. */
     private static final int ARCHIVE_ROWS = 300;
+
+    /** This many single writes fill a replica's list of checkpoints, so that each count sees it full. */
+    private static final int CHECKPOINTS = 64;
 
     private record Remains(int rows, int meters, int members, int audited, Map<String, Integer> objects) {}
 
@@ -89,8 +91,10 @@ final class Replacements {
                 replaceOldest();
             }
         }
-        pods.sleep(FORGOTTEN);
-        survivor.pod().shared().counter("looks").add(1); // sessions expire with the next entry
+        for (int i = 0; i < CHECKPOINTS; i++) {
+            pods.sleep(FORGOTTEN.dividedBy(CHECKPOINTS));
+            survivor.pod().shared().counter("looks").add(1); // sessions expire with the next entry
+        }
         survivor.model().snapshot();
         assertThat(pods.database.rowNames(ArchiveTable.NAME, Pods.CLUSTER)).hasSizeLessThan(ARCHIVE_ROWS);
         pods.await("the risks are known", () -> node.continuity().knownRisks().isPresent());
