@@ -159,6 +159,11 @@ final class ArchivedReplica implements ArchiveSource, UploadProgress.Receiver {
     }
 
     @Override
+    public boolean hasLeft(UUID lineage) {
+        return !lineage.equals(replica.lineage()); // the log's lineage changes before the configuration is published
+    }
+
+    @Override
     public void leaveHistory(Configuration present) throws IOException {
         Environment environment = replica.environment();
         RegisterChange<Boolean> freeze = RestartRules.freezeAt(
