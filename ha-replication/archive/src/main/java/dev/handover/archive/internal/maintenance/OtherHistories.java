@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  * The other histories of a group in the same place. Most ended before the present one began, with a restore or a forced
  * recovery. They are deleted after the retention. If objects are still added to a history, another cluster archives
  * there, for example a copy that was restored from this archive with all of its settings. That is reported, and such a
- * history is never deleted. An instance of this cluster that was cut off can also add to the history that it has
+ * history is never deleted. A disposable instance that was cut off can also add to the history that it has
  * known. That is not reported.
  *
  * <p>{@link #shared} is called by any thread, other methods by one thread at a time.
@@ -105,7 +105,10 @@ final class OtherHistories {
         for (UUID lineage : all) {
             End before = ends.get(lineage);
             End now = end(lineage, before == null ? End.NONE : before);
-            if (looked && now.isBehind(before == null ? End.NONE : before) && isOfAnotherCluster(now, present)) {
+            if (looked && now.isBehind(before == null ? End.NONE : before) && !isLateAddition(now)) {
+                if (mayBeReplaced(present)) {
+                    break; // the next look sees the same growth
+                }
                 grownNanos.put(lineage, nowNanos);
             }
             ends.put(lineage, now);
@@ -121,16 +124,10 @@ final class OtherHistories {
         }
     }
 
-    /**
-     * Returns false if an instance that was cut off explains the new end of a history. Such an instance commits nothing
-     * after its group has begun a later history. If it is this one, the configuration store has another lineage.
-     *
-     * @throws IOException if the configuration store does not answer, so that the next look decides
-     */
-    private boolean isOfAnotherCluster(End end, UUID present) throws IOException {
+    /** A disposable instance that was cut off can upload late, but commits nothing after a later history has begun. */
+    private boolean isLateAddition(End end) {
         Configuration own = source.configuration();
-        boolean isLate = own != null && end.epoch() < own.epoch() && end.timeMillis() < sinceMillis;
-        return !source.isDisposable() || !isLate && present.equals(source.storedLineage());
+        return source.isDisposable() && own != null && end.epoch() < own.epoch() && end.timeMillis() < sinceMillis;
     }
 
     /**
@@ -140,7 +137,7 @@ final class OtherHistories {
      * @param lastIndex last index of this in-sync replica, read after the history was listed
      */
     void compare(ArchiveHistory present, long lastIndex) {
-        copied = present.archivedTo() <= lastIndex
+        copied = present.archivedTo() <= lastIndex || mayBeReplaced(present.lineage())
                 ? ""
                 : "another cluster archives the same history of group " + group
                         + " in the same place: it has entries up to "
@@ -149,6 +146,15 @@ final class OtherHistories {
                         + " with the data of the configuration store. Give the copy an archive of its own at once (another"
                         + " directory, bucket or prefix): a restore cannot tell their entries apart";
         report(present.lineage(), lastIndex);
+    }
+
+    /** A disposable instance that is cut off does not know whether others have continued its group. */
+    private boolean mayBeReplaced(UUID present) {
+        try {
+            return source.isDisposable() && !present.equals(source.storedLineage());
+        } catch (IOException e) {
+            return true; // the node reports the outage of the store, and the next check decides
+        }
     }
 
     private void report(UUID present, long archivedTo) {

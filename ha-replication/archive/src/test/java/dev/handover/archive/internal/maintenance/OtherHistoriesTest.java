@@ -248,6 +248,20 @@ class OtherHistoriesTest {
         assertThat(steps()).containsExactly(ArchiveStep.STARTED, ArchiveStep.SHARED);
     }
 
+    /** With write-through, the successor of a lone leader keeps the history. */
+    @Test
+    void shouldReportLaterEntriesOfItsHistoryOnlyWhenItsDatabaseAnswers() throws IOException {
+        beginAsDisposableInstance();
+        source.isCutOff = true;
+        store(LINEAGE, 6, 2);
+        pass(Duration.ofMinutes(3));
+        assertThat(steps()).containsExactly(ArchiveStep.STARTED);
+
+        source.isCutOff = false;
+        pass(Duration.ofMinutes(3));
+        assertThat(steps()).containsExactly(ArchiveStep.STARTED, ArchiveStep.SHARED);
+    }
+
     /** That of a cluster that was set up with copied settings. */
     @Test
     void shouldReportAHistoryThatBegins() throws IOException {
