@@ -137,7 +137,11 @@ final class OtherHistories {
      * @param lastIndex last index of this in-sync replica, read after the history was listed
      */
     void compare(ArchiveHistory present, long lastIndex) {
-        copied = present.archivedTo() <= lastIndex || mayBeReplaced(present.lineage())
+        boolean isAhead = present.archivedTo() > lastIndex;
+        if (isAhead && mayBeReplaced(present.lineage())) {
+            return; // nothing is learned, so an earlier report stays
+        }
+        copied = !isAhead
                 ? ""
                 : "another cluster archives the same history of group " + group
                         + " in the same place: it has entries up to "

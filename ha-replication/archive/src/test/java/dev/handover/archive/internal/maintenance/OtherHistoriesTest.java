@@ -262,6 +262,22 @@ class OtherHistoriesTest {
         assertThat(steps()).containsExactly(ArchiveStep.STARTED, ArchiveStep.SHARED);
     }
 
+    @Test
+    void shouldKeepReportingACopyWhileItsDatabaseDoesNotAnswer() throws IOException {
+        beginAsDisposableInstance();
+        store(LINEAGE, 5, 2);
+        pass(Duration.ofMinutes(3));
+        source.isCutOff = true;
+        pass(Duration.ofMinutes(3));
+        assertThat(steps()).containsExactly(ArchiveStep.STARTED, ArchiveStep.SHARED);
+        assertThat(archiver.status().shared()).contains("entries up to 6");
+
+        source.isCutOff = false;
+        source.commit(10);
+        pass(Duration.ofMinutes(3));
+        assertThat(steps()).as("when the copy is no longer ahead").contains(ArchiveStep.UNSHARED);
+    }
+
     /** That of a cluster that was set up with copied settings. */
     @Test
     void shouldReportAHistoryThatBegins() throws IOException {
