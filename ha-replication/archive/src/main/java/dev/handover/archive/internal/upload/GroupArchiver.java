@@ -156,9 +156,9 @@ public final class GroupArchiver implements UploadProgress {
      * may be left. Returns whether there is something to wait for.
      */
     public boolean finish() {
-        Configuration known = source.configuration();
-        if (lastConfiguration == null) {
-            lastConfiguration = known;
+        Configuration last = lastConfiguration;
+        if (last == null || source.hasLeft(last.lineage())) {
+            lastConfiguration = source.configuration();
         }
         pace = lastConfiguration == null ? Pace.HURRIED : Pace.LAST;
         return pace == Pace.LAST && !isFinished();

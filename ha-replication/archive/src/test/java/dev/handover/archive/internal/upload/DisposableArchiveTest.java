@@ -95,6 +95,20 @@ class DisposableArchiveTest {
         assertThat(restorable(FakeSource.LINEAGE)).containsExactly("0-10");
     }
 
+    @Test
+    void shouldArchiveTheNextHistoryIfItStopsBeforeItsNextStep() throws IOException {
+        FakeSource source = source("a", 10);
+        GroupArchiver archiver = archiver(source);
+        followNextHistory(source);
+
+        archiver.finish();
+        archiver.step();
+
+        assertThat(archiver.isFinished()).isTrue();
+        assertThat(restorable(FakeSource.LINEAGE)).containsExactly("0-10");
+        assertThat(restorable(NEXT)).containsExactly("0-15");
+    }
+
     private static void followNextHistory(FakeSource source) {
         source.lineage = NEXT;
         source.epoch = 9;
