@@ -44,6 +44,8 @@ public final class FakeSource implements ArchiveSource, SnapshotStore {
     /** Whether the configuration store does not answer. */
     public volatile boolean isCutOff;
 
+    public volatile boolean knowsNoLeader;
+
     private volatile ReplicaId leader;
     private long firstIndex = 1;
     /** Entries that the replica does not know to be committed, though they may be. */
@@ -150,7 +152,7 @@ public final class FakeSource implements ArchiveSource, SnapshotStore {
 
     @Override
     public synchronized long lastIndex() {
-        return log.size() + uncommitted;
+        return knowsNoLeader ? Long.MAX_VALUE : log.size() + uncommitted;
     }
 
     @Override

@@ -138,8 +138,8 @@ final class OtherHistories {
      */
     void compare(ArchiveHistory present, long lastIndex) {
         boolean isAhead = present.archivedTo() > lastIndex;
-        if (isAhead && mayBeReplaced(present.lineage())) {
-            return; // nothing is learned, so an earlier report stays
+        if (lastIndex == Long.MAX_VALUE || (isAhead && mayBeReplaced(present.lineage()))) {
+            return; // without a leader or the database nothing is learned, so an earlier report stays
         }
         copied = !isAhead
                 ? ""

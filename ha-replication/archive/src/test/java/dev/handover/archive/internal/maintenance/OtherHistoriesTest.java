@@ -269,9 +269,12 @@ class OtherHistoriesTest {
         pass(Duration.ofMinutes(3));
         source.isCutOff = true;
         pass(Duration.ofMinutes(3));
+        source.knowsNoLeader = true;
+        pass(Duration.ofMinutes(3));
         assertThat(steps()).containsExactly(ArchiveStep.STARTED, ArchiveStep.SHARED);
         assertThat(archiver.status().shared()).contains("entries up to 6");
 
+        source.knowsNoLeader = false;
         source.isCutOff = false;
         source.commit(10);
         pass(Duration.ofMinutes(3));
