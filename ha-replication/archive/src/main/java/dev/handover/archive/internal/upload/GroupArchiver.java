@@ -165,7 +165,9 @@ public final class GroupArchiver implements UploadProgress {
     }
 
     public boolean isFinished() {
-        return history.isFinished();
+        HistoryProgress progress = history;
+        Configuration last = lastConfiguration;
+        return progress.isFinished() && (last == null || progress.isOf(last.lineage()));
     }
 
     /**

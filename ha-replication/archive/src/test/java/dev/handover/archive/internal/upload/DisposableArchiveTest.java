@@ -109,6 +109,20 @@ class DisposableArchiveTest {
         assertThat(restorable(NEXT)).containsExactly("0-15");
     }
 
+    @Test
+    void shouldWaitForTheNextHistoryAlthoughThePreviousOneWasAsLong() throws IOException {
+        FakeSource source = source("a", 10);
+        GroupArchiver archiver = archiver(source);
+        source.lineage = NEXT;
+        source.epoch = 9;
+
+        assertThat(archiver.finish()).as("there is something to wait for").isTrue();
+        archiver.step();
+
+        assertThat(archiver.isFinished()).isTrue();
+        assertThat(restorable(NEXT)).containsExactly("0-10");
+    }
+
     private static void followNextHistory(FakeSource source) {
         source.lineage = NEXT;
         source.epoch = 9;
