@@ -11,6 +11,7 @@ import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStatus;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.RecordedLog;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.Simulated;
 import dev.handover.replication.SimulatedTests;
@@ -111,9 +112,8 @@ class ArchiveCommandsTest {
         try (TestZooKeeper zooKeeper = zooKeeper("zookeeper")) {
             long last;
             try (HaNode node = node(zooKeeper, directory.resolve("a"))) {
-                ReplicatedLog log = join(node);
-                submit(log, 0, 20);
-                last = log.status().commitIndex() + 1; // the record of the outcomes follows
+                submit(join(node), 0, 20);
+                last = RecordedLog.awaitEnd(node, GROUP);
                 awaitArchived(node, last);
             }
             AdminCluster.delete(directory.resolve("a"));

@@ -9,6 +9,7 @@ import dev.handover.Tier;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStatus;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.RecordedLog;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.Simulated;
 import dev.handover.replication.SimulatedTests;
@@ -136,7 +137,7 @@ class VoterCommandsTest {
         for (int i = 1; i <= 5; i++) {
             assertThat(submit(log)).isEqualTo(i);
         }
-        long last = log.status().commitIndex() + 1; // the record of the outcomes follows
+        long last = RecordedLog.awaitEnd(nodes.get("a"), GROUP);
         Await.until(
                 "everything is archived",
                 () -> nodes.get("a")
