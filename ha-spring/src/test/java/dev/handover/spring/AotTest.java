@@ -130,6 +130,13 @@ class AotTest {
     }
 
     @Test
+    void shouldKeepTheSettingsThatHaveChosenBeans() throws IOException {
+        assertThat(FILES.getGeneratedFileContent(
+                        Kind.SOURCE, "dev/handover/spring/internal/properties/FixedSettings__BeanDefinitions.java"))
+                .contains("handover.zookeeper.embedded ON false false", "handover.election.path ON true true");
+    }
+
+    @Test
     void shouldDefineTheSharedStateAsLazyAtBuildTime() throws IOException {
         String source = FILES.getGeneratedFileContent(
                 Kind.SOURCE, "dev/handover/spring/HandoverSharedStateAutoConfiguration__BeanDefinitions.java");

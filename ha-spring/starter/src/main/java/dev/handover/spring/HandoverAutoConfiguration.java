@@ -31,6 +31,7 @@ import dev.handover.spring.internal.lifecycle.SiteLiveness;
 import dev.handover.spring.internal.observation.LogObservations;
 import dev.handover.spring.internal.properties.ArchiveBeans;
 import dev.handover.spring.internal.properties.ConditionalOnSetting;
+import dev.handover.spring.internal.properties.FixedSettings;
 import dev.handover.spring.internal.properties.HandoverProperties;
 import dev.handover.spring.internal.properties.InvalidPropertyException;
 import dev.handover.spring.internal.properties.LenientBindHandler;
@@ -64,8 +65,6 @@ import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationContext;
@@ -429,12 +428,20 @@ public final class HandoverAutoConfiguration {
         }
     }
 
-    /** Matches if there is a place that stores the groups' configurations. */
-    static final class OnCoordination extends AnyNestedCondition {
-        OnCoordination() {
+    /** Matches if one of its nested conditions does. Which one that is may differ between the build and the start. */
+    abstract static class OnAny extends AnyNestedCondition {
+        OnAny() {
             super(ConfigurationPhase.REGISTER_BEAN);
         }
 
+        @Override
+        public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return FixedSettings.anyOf(context, () -> super.getMatchOutcome(context, metadata));
+        }
+    }
+
+    /** Matches if there is a place that stores the groups' configurations. */
+    static final class OnCoordination extends OnAny {
         @ConditionalOnSetting(StoreSetting.KEY)
         static final class Store {}
 
@@ -467,11 +474,7 @@ public final class HandoverAutoConfiguration {
 
         @Override
         public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            Environment environment = context.getEnvironment();
-            boolean set = environment.containsProperty(key)
-                    || Binder.get(environment)
-                            .bind(key, Bindable.listOf(String.class))
-                            .isBound();
+            boolean set = FixedSettings.read(context, key, FixedSettings.Question.PRESENT, true);
             return new ConditionOutcome(set, key + (set ? " is set" : " is not set"));
         }
     }
@@ -492,11 +495,7 @@ public final class HandoverAutoConfiguration {
      * Matches unless the application uses only an election in ZooKeeper. Such an application has no state machine and
      * no directory for logs, so it needs no node.
      */
-    static final class OnNodeWanted extends AnyNestedCondition {
-        OnNodeWanted() {
-            super(ConfigurationPhase.REGISTER_BEAN);
-        }
-
+    static final class OnNodeWanted extends OnAny {
         @ConditionalOnBean(StateMachine.class)
         static final class StateMachines {}
 

@@ -6,6 +6,7 @@ import dev.handover.spring.cache.SharedCacheManager;
 import dev.handover.spring.internal.cachetypes.ResolverInstaller;
 import dev.handover.spring.internal.properties.CacheProperties;
 import dev.handover.spring.internal.properties.ConditionalOnSetting;
+import dev.handover.spring.internal.properties.FixedSettings;
 import dev.handover.spring.internal.properties.Settings;
 import dev.handover.spring.internal.serialization.FilteredSerialization;
 import java.util.List;
@@ -54,7 +55,7 @@ public final class SharedCacheAutoConfiguration {
     static final class NoOtherProvider implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            return !StringUtils.hasText(Settings.text(context.getEnvironment(), TYPE));
+            return !FixedSettings.read(context, TYPE, FixedSettings.Question.HAS_TEXT, true);
         }
     }
 

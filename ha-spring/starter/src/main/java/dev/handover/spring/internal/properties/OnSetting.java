@@ -1,5 +1,6 @@
 package dev.handover.spring.internal.properties;
 
+import dev.handover.spring.internal.properties.FixedSettings.Question;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.context.annotation.ConditionContext;
@@ -13,11 +14,8 @@ final class OnSetting extends SpringBootCondition {
         MergedAnnotation<ConditionalOnSetting> wanted =
                 metadata.getAnnotations().get(ConditionalOnSetting.class);
         for (String key : wanted.getStringArray("value")) {
-            boolean on = Settings.isOn(
-                    context.getEnvironment(),
-                    key,
-                    wanted.getBoolean("whenNotSet"),
-                    wanted.getBoolean("whenUnresolved"));
+            Question question = wanted.getBoolean("whenNotSet") ? Question.NOT_OFF : Question.ON;
+            boolean on = FixedSettings.read(context, key, question, wanted.getBoolean("whenUnresolved"));
             if (on != wanted.getBoolean("on")) {
                 return ConditionOutcome.noMatch(key + (on ? " is on" : " is off"));
             }
