@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -62,6 +63,10 @@ public final class Archiver implements AutoCloseable {
         final AtomicBoolean keeping = new AtomicBoolean();
         volatile long nextNanos;
         volatile boolean removed;
+
+        /** Guarded by this. */
+        @Nullable
+        CompletableFuture<Long> completion;
 
         ScheduledGroup(GroupArchiver group, long nowNanos) {
             this.group = group;
@@ -320,8 +325,9 @@ public final class Archiver implements AutoCloseable {
         try {
             while (scheduled != null && environment.nanoTime() - until < 0) {
                 try {
-                    CompletableFuture<Boolean> attempt = inBackground(() -> scheduled.group.complete(index));
-                    if (environment.get(attempt, until - environment.nanoTime(), TimeUnit.NANOSECONDS)) {
+                    if (environment.get(
+                                    completion(scheduled, index), until - environment.nanoTime(), TimeUnit.NANOSECONDS)
+                            >= index) {
                         return true;
                     }
                     cause = "this node does not have the entry, or does not know that it is committed";
@@ -344,6 +350,35 @@ public final class Archiver implements AutoCloseable {
                 time.toMillis(),
                 cause);
         return false;
+    }
+
+    /**
+     * Returns the attempt that is under way, or a new one. An upload outlasts the wait of its caller, and a second one
+     * would take half of its bandwidth. The result is the entry through which the archive is complete, or -1.
+     */
+    private CompletableFuture<Long> completion(ScheduledGroup scheduled, long index) {
+        synchronized (scheduled) {
+            CompletableFuture<Long> attempt = scheduled.completion;
+            if (attempt == null || attempt.isDone()) {
+                attempt = inBackground(() -> scheduled.group.complete(index) ? index : -1);
+                scheduled.completion = attempt;
+            }
+            return attempt;
+        }
+    }
+
+    /**
+     * Begins to upload the snapshot without which the replica's build may not be able to start alone, unless the store
+     * has it. The replica may have stopped, but its log must stay open until the result is complete.
+     */
+    public CompletableFuture<?> completeStart(GroupId group) {
+        ScheduledGroup scheduled = groups.get(group);
+        return inBackground(() -> {
+            if (scheduled != null) {
+                scheduled.group.completeStart();
+            }
+            return true;
+        });
     }
 
     /** Lists all groups again and uploads what is missing, because the store has lost objects. Does not block. */

@@ -150,7 +150,7 @@ final class Compaction {
         if (chosen == null) {
             return false;
         }
-        Stored stored = repair.snapshot(chosen, () -> !scheduler.isOutrun());
+        Stored stored = repair.snapshot(chosen, scheduler::throttles);
         reporter.report(ArchiveStep.SNAPSHOT, chosen.position().index(), "archived with " + stored.bytes() + " bytes");
         return true;
     }

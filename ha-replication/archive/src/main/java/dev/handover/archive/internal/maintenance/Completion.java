@@ -54,15 +54,6 @@ public final class Completion {
         return fillFromLog(history, configuration, index);
     }
 
-    /** O8: archives the snapshot that the replica's build needs for a start, if it is missing. */
-    public void fillStart(ArchiveHistory history, Configuration configuration) throws IOException {
-        Repair repair = repair(history, configuration);
-        SnapshotInfo missing = repair.missingStart();
-        if (missing != null) {
-            repair.snapshot(missing, () -> false);
-        }
-    }
-
     /** Does the same as {@link #fill} without a snapshot. */
     public boolean fillFromLog(ArchiveHistory history, Configuration configuration, long index) throws IOException {
         fillAfter(restorableTo(history), history, configuration, index);

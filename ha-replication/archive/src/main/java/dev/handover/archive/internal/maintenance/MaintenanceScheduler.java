@@ -16,10 +16,13 @@ import dev.handover.event.HaEvent.ArchiveStep;
 import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.storage.SnapshotInfo;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +53,7 @@ public final class MaintenanceScheduler {
 
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long SOON_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long BUSY_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long MUCH = 256L << 20;
 
     /** Time until a run is repeated on a disposable node. */
@@ -92,6 +96,11 @@ public final class MaintenanceScheduler {
 
     /** {@link ArchiveSource#startingSnapshot} at the beginning of the last run. */
     private volatile long seenStart;
+
+    /** Whether a run or {@link #fillStart} is under way. */
+    private final AtomicBoolean isBusy = new AtomicBoolean();
+
+    private volatile boolean isAwaited;
 
     private volatile long nextNanos;
     private volatile long lookNanos;
@@ -388,7 +397,53 @@ public final class MaintenanceScheduler {
             storedBytes = 0;
             storedObjects = 0;
         }
-        attempt(compaction == null ? maintenance::maintain : compaction::run);
+        if (isBusy.compareAndSet(false, true)) {
+            try {
+                attempt(compaction == null ? maintenance::maintain : compaction::run);
+            } finally {
+                isBusy.set(false);
+            }
+        } else {
+            requestAgain();
+        }
+    }
+
+    /**
+     * O8: archives the snapshot that the replica's build needs for a start, if it is missing. A run may be uploading
+     * the same one, so this first waits for its end. Blocks.
+     */
+    public void fillStart(Configuration configuration, Completion completion) throws IOException {
+        if (repairOf(configuration, completion).missingStart() == null) {
+            return;
+        }
+        isAwaited = true;
+        try {
+            while (!isBusy.compareAndSet(false, true)) {
+                environment.sleep(BUSY_CHECK_NANOS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the wait for another upload was interrupted");
+        }
+        try {
+            Repair repair = repairOf(configuration, completion);
+            SnapshotInfo missing = repair.missingStart();
+            if (missing != null) {
+                repair.snapshot(missing, () -> false);
+            }
+        } finally {
+            isAwaited = false;
+            isBusy.set(false);
+        }
+    }
+
+    private Repair repairOf(Configuration configuration, Completion completion) throws IOException {
+        return completion.repair(ArchiveHistory.list(store, source.group(), configuration.lineage()), configuration);
+    }
+
+    /** Returns whether an upload should use only a part of a processor, because nothing waits for it. */
+    boolean throttles() {
+        return !isAwaited && !isOutrun();
     }
 
     @FunctionalInterface

@@ -18,7 +18,6 @@ import dev.handover.archive.internal.store.MeteredStore;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.ArchiveStep;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -186,19 +185,15 @@ public final class GroupArchiver implements UploadProgress {
         if (Completion.restorableTo(listed) < index && !group.keepsOnlyNewestState()) {
             group.keyCheck().run();
         }
-        boolean isComplete = group.completion().fill(listed, configuration, index);
-        if (isComplete && group.keepsOnlyNewestState()) {
-            try {
-                group.completion().fillStart(listed, configuration);
-            } catch (IOException e) { // the archive is complete without it, so the group can still be closed
-                Loggers.of(GroupArchiver.class)
-                        .warn(
-                                "[{}] the last snapshot was not archived, so the next instance replays older commands: {}",
-                                source.group(),
-                                String.valueOf(e));
-            }
+        return group.completion().fill(listed, configuration, index);
+    }
+
+    /** O8: uploads the snapshot that the replica's build needs for a start, unless the store has it. Blocks. */
+    public void completeStart() throws IOException {
+        Configuration configuration = source.lastConfiguration();
+        if (configuration != null && group.keepsOnlyNewestState() && source.startingSnapshot() != 0) {
+            maintenance.fillStart(configuration, group.completion());
         }
-        return isComplete;
     }
 
     /** Returns the last entry of this history that is known to be restorable; 0 if there is none. Cheap. */

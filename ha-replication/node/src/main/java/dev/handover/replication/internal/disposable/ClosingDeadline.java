@@ -38,6 +38,10 @@ final class ClosingDeadline {
         return environment.nanoTime() - advancedNanos;
     }
 
+    boolean isOver() {
+        return idleNanos() >= IDLE_NANOS;
+    }
+
     /** Returns the time that is left. Each further group gets a little after the deadline. */
     long leftNanos() {
         return Math.max(MIN_NANOS, IDLE_NANOS - idleNanos());

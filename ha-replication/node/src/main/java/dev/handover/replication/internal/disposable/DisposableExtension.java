@@ -250,6 +250,7 @@ public final class DisposableExtension implements NodeExtension {
             }
         }
         awaitClosed(CompletableFuture.allOf(elections.toArray(CompletableFuture[]::new)), deadline);
+        others.forEach(group -> group.closing.archiveStart(deadline));
     }
 
     /**

@@ -41,6 +41,7 @@ final class GroupClosing {
     private final @Nullable ArchiveExtension archive;
     private final @Nullable UploadProgress progress;
     private final @Nullable RowWriter writer;
+    private boolean hasCompletedArchive;
 
     GroupClosing(
             Replica replica,
@@ -80,6 +81,7 @@ final class GroupClosing {
         if (index > 0 && last != null) {
             long committed = onLoop(replica.driver()::commitIndex); // R33: a follower may be ahead
             boolean archived = completeArchive(last, committed, deadline); // D5: a closed group is archived
+            hasCompletedArchive = archived;
             if (archived && committed == index) {
                 mark(last, index, deadline);
             } else if (writer != null && writer.hasStored(last, index) || restorableTo(last) >= index) {
@@ -110,6 +112,30 @@ final class GroupClosing {
             isComplete = archive.complete(replica.group(), index, Duration.ofNanos(deadline.leftNanos()));
         } while (deadline.advanced(progress.advancedNanos()) && !isComplete);
         return isComplete;
+    }
+
+    /**
+     * O8: lets the replica's build start alone. The archive is complete without that snapshot, so call this after all
+     * groups are closed. Continues for as long as uploads advance.
+     */
+    void archiveStart(ClosingDeadline deadline) {
+        if (archive == null || progress == null || !hasCompletedArchive) {
+            return;
+        }
+        CompletableFuture<?> upload = archive.completeStart(replica.group());
+        try {
+            while (!upload.isDone() && (deadline.advanced(progress.advancedNanos()) || !deadline.isOver())) {
+                environment.sleep(CHECK_NANOS);
+            }
+            environment.get(upload, deadline.leftNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn(
+                    "{} has not archived its last snapshot, so the next instance replays older commands: {}",
+                    replica.label(),
+                    IoErrors.reason(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Returns whether this member ends with entries that neither a leader nor the archive is known to keep. */

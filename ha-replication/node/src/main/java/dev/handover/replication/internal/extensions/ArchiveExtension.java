@@ -92,6 +92,11 @@ public final class ArchiveExtension implements NodeExtension {
         return archiver.complete(group, index, time);
     }
 
+    /** O8: begins to upload the snapshot that the replica's build needs for a start, unless the archive has it. */
+    public CompletableFuture<?> completeStart(GroupId group) {
+        return archiver.completeStart(group);
+    }
+
     @Override
     public void start() {
         if (node.configurationStore() instanceof PolledRegisters.Holder store) {
