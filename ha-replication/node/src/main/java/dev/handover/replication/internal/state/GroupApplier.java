@@ -40,6 +40,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -230,8 +231,8 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
     }
 
     /** Returns a copy of the sessions, for a snapshot. */
-    List<Sessions.Kept> sessionsNow() {
-        return SessionsCodec.withMark(sessions.kept(), outcomes.termMark());
+    List<Sessions.Kept> sessionsNow(long neededIndex) {
+        return SessionsCodec.withMarks(sessions.kept(), outcomes.termMark(), comparison.mark(), neededIndex);
     }
 
     boolean hasFailed() {
@@ -322,12 +323,15 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
     }
 
     private void begin(Sessions restored, SnapshotPosition at) {
+        // O4: a state that was wrong shows that this replica cannot replay what the snapshot replaces.
+        OptionalLong needed =
+                isWrong() ? OptionalLong.empty() : SessionsCodec.neededIndexOf(restored, comparison.mark());
         sessions = restored;
         comparison.results().restored(at.index());
         outcomes.restored(at.index(), SessionsCodec.markOf(restored));
         position = at;
         appliedIndex = at.index();
-        snapshots.restored(at.index());
+        snapshots.restored(at.index(), needed.orElse(at.index()));
         skipper.check(position, sessions);
     }
 

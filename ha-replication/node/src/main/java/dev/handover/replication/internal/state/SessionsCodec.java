@@ -5,9 +5,11 @@ import dev.handover.replication.protocol.Sessions;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -24,7 +26,8 @@ import java.util.TreeMap;
  * session unchanged.
  *
  * <p>Session 2^63 - 3 has, as "answered below", the mark of the last barrier if that is not 0. It has expired, so every
- * release drops it with the next entry, and never writes an outdated one.
+ * release drops it with the next entry, and never writes an outdated one. Its only result has the mark of the build
+ * that wrote the snapshot as its sequence, and the index from which that build can replay the log as an i64 (O8).
  */
 public final class SessionsCodec {
     private static final int FORMAT = 1;
@@ -32,11 +35,24 @@ public final class SessionsCodec {
 
     private SessionsCodec() {}
 
-    static List<Sessions.Kept> withMark(List<Sessions.Kept> sessions, long mark) {
-        if (mark != 0 && sessions.stream().noneMatch(session -> session.id() == MARK_SESSION)) {
-            sessions.add(new Sessions.Kept(MARK_SESSION, 1, Long.MIN_VALUE, mark, new TreeMap<>()));
+    static List<Sessions.Kept> withMarks(List<Sessions.Kept> sessions, long mark, long buildMark, long neededIndex) {
+        sessions.removeIf(session -> session.id() == MARK_SESSION);
+        if (mark != 0) {
+            byte[] index = ByteBuffer.allocate(Long.BYTES).putLong(neededIndex).array();
+            sessions.add(
+                    new Sessions.Kept(MARK_SESSION, 1, Long.MIN_VALUE, mark, new TreeMap<>(Map.of(buildMark, index))));
         }
         return sessions;
+    }
+
+    /** O8: returns the index from which this build can replay the log; empty unless that build wrote the snapshot. */
+    static OptionalLong neededIndexOf(Sessions restored, long buildMark) {
+        return restored.kept().stream()
+                .filter(session ->
+                        session.id() == MARK_SESSION && session.results().containsKey(buildMark))
+                .mapToLong(session ->
+                        ByteBuffer.wrap(session.results().get(buildMark)).getLong())
+                .findAny();
     }
 
     static long markOf(Sessions restored) {

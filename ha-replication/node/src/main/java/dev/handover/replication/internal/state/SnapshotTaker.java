@@ -83,21 +83,24 @@ public final class SnapshotTaker {
     /**
      * Notes that the state was restored from a snapshot. A snapshot of the previous state that is being taken is
      * dropped, because it would contain parts of both.
+     *
+     * @param needed the index from which this build is known to be able to replay the log
      */
-    void restored(long index) {
+    void restored(long index, long needed) {
         Writing writing = running;
         if (writing != null) {
             writing.overtaken = true;
         }
         newestIndex = Math.max(newestIndex, index);
-        neededIndex = index;
+        neededIndex = Math.max(neededIndex, needed);
         bytesSince = 0;
         begunNanos = replica.environment().nanoTime();
     }
 
     /**
-     * O8: returns the last snapshot that this replica has begun with, or that a caller has requested. Its build may not
-     * be able to replay the commands before it. Any thread.
+     * O8: returns the index before which this build may not be able to replay the commands. It is that of the last
+     * snapshot that came from another build, has replaced a wrong state, or was requested by a caller. Snapshots pass it
+     * on within a build. Any thread.
      */
     public long neededIndex() {
         return neededIndex;
@@ -188,8 +191,9 @@ public final class SnapshotTaker {
             askers.forEach(asker -> asker.completeExceptionally(unsupported()));
             return;
         }
-        Writing writing = new Writing(
-                position, lineage, applied.sessionsNow(), applied.outbox().content(), state, askers);
+        List<Sessions.Kept> sessions = applied.sessionsNow(askers.isEmpty() ? neededIndex : position.index());
+        Writing writing =
+                new Writing(position, lineage, sessions, applied.outbox().content(), state, askers);
         running = writing;
         replica.snapshotBoard().taking(true);
         replica.node().snapshotThread().run(writing::open);
