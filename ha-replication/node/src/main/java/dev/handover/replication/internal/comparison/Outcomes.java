@@ -44,6 +44,7 @@ public final class Outcomes {
 
     private long reportedNanos;
     private boolean hasWarned;
+    private boolean hasWarnedOfAnswers;
     private boolean hasChangedThePast;
     private volatile @Nullable String difference;
 
@@ -168,16 +169,29 @@ public final class Outcomes {
         }
     }
 
-    /** Equal results can have different bytes, so other answers stop no replica. */
+    /**
+     * Equal results can have different bytes, so other answers stop no replica. Within one build, they raise no alarm
+     * either: the record may be from an earlier process of this very instance, and {@link Judge} compares running ones.
+     */
     private void answersDiffer(OutcomeRecord record) {
         MachineRelease other = record.release();
-        if (release.declared().equals(other.declared()) && release.mustAgreeWith(other)) {
+        if (release.isSameAs(other) && !hasWarnedOfAnswers) {
+            hasWarnedOfAnswers = true;
+            LOG.warn(
+                    "{} answers the commands from index {} to {} with other bytes than node {} did with the same build."
+                            + " That is harmless if only the order of a Set.of or Map.of in an answer differs. Otherwise,"
+                            + " apply depends on a setting, the time or random numbers: correct that. This is logged once",
+                    replica.label(),
+                    record.first(),
+                    record.last(),
+                    record.leader());
+        } else if (!release.isSameAs(other)
+                && release.declared().equals(other.declared())
+                && release.mustAgreeWith(other)) {
             report(record);
-            if (!release.isSameAs(other)) {
-                replica.node()
-                        .wantedVersions()
-                        .noteDifference(replica.group(), other.difference("answers", release, replica.group()));
-            }
+            replica.node()
+                    .wantedVersions()
+                    .noteDifference(replica.group(), other.difference("answers", release, replica.group()));
         }
     }
 

@@ -35,6 +35,11 @@ public final class Results {
     private long period = -1;
     private boolean digestFailed;
 
+    /** The state at the last checkpoint, until a command is accepted or a rejection is compared with it. */
+    private OptionalLong unchanged = OptionalLong.empty();
+
+    private boolean hasWarnedOfRejection;
+
     Results(ReplicaContext replica, StateMachine machine) {
         this.replica = replica;
         this.machine = machine;
@@ -69,6 +74,26 @@ public final class Results {
     /** Adds the answer of the present command. */
     public void answered(byte[] answer) {
         digest.add(answer);
+        unchanged = OptionalLong.empty();
+    }
+
+    /**
+     * Warns if the state machine has changed its state before it rejected the present command. Only the first command
+     * after a checkpoint is checked, because the application's digest may be expensive.
+     */
+    public void checkUnchanged() {
+        OptionalLong before = unchanged;
+        unchanged = OptionalLong.empty();
+        if (before.isPresent() && !hasWarnedOfRejection && state().orElse(before.getAsLong()) != before.getAsLong()) {
+            hasWarnedOfRejection = true;
+            LOG.warn(
+                    "{} {} has changed its stateDigest() and then rejected the command at index {}. That change is lost"
+                            + " at a restart, because a replay leaves rejected commands out. Throw CommandRejectedException"
+                            + " before you change anything, or return the refusal as an answer. This is logged once",
+                    replica.label(),
+                    machine.unwrap().getClass().getName(),
+                    index);
+        }
     }
 
     /** Adds a message that the present command has added to the outbox. */
@@ -102,7 +127,8 @@ public final class Results {
     /** Records the digests after the last applied entry. */
     void checkpoint() {
         if (!checkpoints.has(index)) {
-            checkpoints.add(new Checkpoints.Checkpoint(index, answers + digest.value(), state()));
+            unchanged = state();
+            checkpoints.add(new Checkpoints.Checkpoint(index, answers + digest.value(), unchanged));
         }
     }
 

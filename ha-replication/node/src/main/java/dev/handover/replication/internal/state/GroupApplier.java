@@ -624,6 +624,9 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
                 warnOfUnchecked(entry);
             }
             comparison.results().rejected();
+            if (comparison.mark() != 0) {
+                comparison.results().checkUnchanged();
+            }
             outbox.takeBack();
             observe(entry, null);
             return MarkedAnswer.of(rejection);
