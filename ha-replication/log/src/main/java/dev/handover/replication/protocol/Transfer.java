@@ -34,6 +34,9 @@ final class Transfer {
         HANDED_OVER
     }
 
+    /** O2: how long commands wait for a proposal. By default, that is 4 s, which is less than their own time-out. */
+    private static final int HOLD_DRAIN_TIMEOUTS = 2;
+
     private final ReplicaState state;
     private final ConfigurationAgent agent;
     private Phase phase = Phase.NONE;
@@ -222,12 +225,7 @@ final class Transfer {
             heldIndex = state.apply.appliedIndex();
             holdUntilNanos = state.now + state.options.failureTimeoutNanos();
         }
-        if (holdsCommands() && !leading.isRecordedOn(heir)) {
-            return false;
-        } else if (holdsCommands() && !hasSameBuild(heir)) {
-            holdUntilNanos = deadlineNanos; // also outlasts a slow store, because that build may decide otherwise
-        }
-        return true;
+        return !holdsCommands() || leading.isRecordedOn(heir);
     }
 
     private boolean hasSameBuild(FollowerProgress heir) {
@@ -258,6 +256,12 @@ final class Transfer {
         }
         target = heir;
         phase = Phase.PROPOSED;
+        if (heldIndex >= 0 && !state.outcomes.sameBuild().contains(heir.node())) {
+            // O2: that build may decide otherwise, so no command is answered while it may already lead.
+            deadlineNanos =
+                    Math.max(deadlineNanos, state.now + HOLD_DRAIN_TIMEOUTS * state.options.drainTimeoutNanos());
+            holdUntilNanos = deadlineNanos;
+        }
         Configuration next = state.successor(
                 configuration,
                 heir,
