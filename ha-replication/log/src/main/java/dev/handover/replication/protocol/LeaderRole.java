@@ -271,7 +271,7 @@ final class LeaderRole {
 
     /** O2: returns whether commands of this leadership have no record of their outcomes in the log. */
     boolean lacksRecord() {
-        return state.outcomes.mark() != 0 && commandIndex > recordedIndex;
+        return state.records() && commandIndex > recordedIndex;
     }
 
     /** O2: returns whether the last record is committed, and that replica has it. */

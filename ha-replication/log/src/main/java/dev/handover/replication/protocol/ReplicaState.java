@@ -129,6 +129,14 @@ final class ReplicaState {
         return stopping || readiness.isStopping();
     }
 
+    /**
+     * O2: returns whether this replica records outcomes as the leader. One with a wrong state does not, but it still
+     * marks its barrier, so that its successor records the commands of that leadership.
+     */
+    boolean records() {
+        return outcomes.mark() != 0 && applier.obstacle != Event.Obstacle.WRONG_STATE;
+    }
+
     /** R34: returns how much longer than usual this replica waits for that node, because one of the two is slow. */
     long graceNanos(NodeId peer) {
         long grace = detector.graceNanos(peer, now);

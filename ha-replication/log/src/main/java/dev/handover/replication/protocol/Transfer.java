@@ -219,7 +219,7 @@ final class Transfer {
      * when nothing is applied for a failure timeout, and a transfer after a fault does not wait at all.
      */
     private boolean hasLastRecord(LeaderRole leading, FollowerProgress heir) {
-        if (state.outcomes.mark() == 0 || isAfterFault || state.disk.standsStill()) {
+        if (!state.records() || isAfterFault || state.disk.standsStill()) {
             return true;
         } else if (heldIndex != state.apply.appliedIndex()) {
             heldIndex = state.apply.appliedIndex();

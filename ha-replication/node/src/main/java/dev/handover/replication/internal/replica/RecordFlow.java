@@ -49,7 +49,7 @@ final class RecordFlow {
     void flushed(EffectExecutor effects) {
         applied.comparison().hurry(core.lacksRecord() && (core.isLeaving() || gate() == SiteLink.Gate.DRAINING));
         long index = applied.held().awaitedIndex();
-        Event.Obstacle now = applied.comparison().outcomes().difference() != null
+        Event.Obstacle now = applied.isKnownToDiffer()
                 ? Event.Obstacle.WRONG_STATE
                 : index > core.commitIndex() ? Event.Obstacle.AWAITS_RECORD : Event.Obstacle.NONE;
         if (now != obstacle) {

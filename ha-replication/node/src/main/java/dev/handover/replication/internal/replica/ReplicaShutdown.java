@@ -7,7 +7,6 @@ import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.status.StatusListeners;
 import dev.handover.replication.internal.threads.FatalErrorReport;
 import dev.handover.replication.protocol.Event;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +81,7 @@ public final class ReplicaShutdown {
     }
 
     /**
-     * Transfers the leadership, and does not accept it again. Everything else continues until {@link #stop}.
+     * Transfers the leadership, also any later one. Everything else continues until {@link #stop}.
      *
      * @param done completes when the leadership was transferred, no other node can take it, or the time is over
      */
@@ -110,7 +109,7 @@ public final class ReplicaShutdown {
     void dismiss(String why) {
         if (!ended) {
             dismissal = why;
-            replica.step(new Event.RecordsOutcomes(0, Set.of())); // O2: no further record can be expected
+            replica.step(Event.Obstacle.WRONG_STATE); // O2: no further record can be expected
             reason = new ReplicaFaultedException(replica.label() + " has stopped itself: " + why);
             stopping.begin();
             replica.touch();

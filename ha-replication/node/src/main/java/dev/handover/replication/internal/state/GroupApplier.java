@@ -699,6 +699,11 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
         failed = true;
     }
 
+    /** Returns whether the state contradicts a record, or the states of the other replicas. Any thread. */
+    public boolean isKnownToDiffer() {
+        return isDismissed || outcomes.difference() != null;
+    }
+
     /** Returns whether other replicas may later depend on the snapshots of this one. Any thread. */
     public boolean hasTrustedState() {
         return !isDismissed && !comparison.isOnTrial();
