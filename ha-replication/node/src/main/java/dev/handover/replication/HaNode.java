@@ -479,9 +479,10 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
 
     /**
      * Begins an orderly stop while callers are still served: this node ends its leader tasks, transfers what it leads
-     * as soon as another one can take it, and does not become a leader again. It cannot be undone. Call it first in
-     * programs that have more to stop than this node, such as a server with clients; then stop the rest, then call
-     * {@link #close}.
+     * as soon as another one can take it, and begins no work as a leader again. If no node that stays can replace a
+     * failed leader of an election or of disposable instances, it leads only until it can hand over. The stop cannot be
+     * undone. Call this first in programs that have more to stop than this node, such as a server with clients; then
+     * stop the rest, then call {@link #close}.
      *
      * @param timeout how long to wait for another node that can lead, 1 ms to 1 day
      * @return completes, on the thread of the events, when this node leads no group, no other node can lead, or the

@@ -1,23 +1,28 @@
 package dev.handover.disposable;
 
+import static dev.handover.disposable.Pods.JOB;
 import static dev.handover.disposable.Pods.STATE;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.HandoverException;
 import dev.handover.Repetitions;
+import dev.handover.Role;
 import dev.handover.Tier;
 import dev.handover.archive.internal.database.ArchiveTable;
 import dev.handover.disposable.Pods.Pod;
 import dev.handover.event.HaEvent;
 import dev.handover.jobs.Jobs;
+import dev.handover.leadership.Leadership;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -216,6 +221,54 @@ class StopsTest {
 
         assertThat(next.status(STATE).configuration().inSync())
                 .containsExactly(next.status(STATE).self());
+    }
+
+    /** With write-through, the stopping instance is still a member of both groups, and would object for ever. */
+    @Test
+    void shouldLetANewInstanceInAfterTheLeaderOfAStoppingMemberWasKilled() {
+        pods.settings = builder -> builder.writeThrough(true);
+        List<Pod> two = pods.start(2);
+        Pod stopping = two.get(1);
+        List<Leadership> seen = new ArrayList<>();
+        stopping.call(() -> stopping.node.leadership(JOB.value()).listen(seen::add));
+        write(stopping.call(() -> stopping.node.prepareClose(ofSeconds(5))), two.get(0));
+        two.get(0).process.kill();
+        pods.await(ofSeconds(12), "the stopping instance takes over", () -> Stream.of(STATE, JOB)
+                .allMatch(group -> stopping.status(group).role() == Role.LEADER));
+        assertThat(stopping.node.leadership(JOB.value()).current()).isInstanceOf(Leadership.Unsure.class);
+
+        Pod next = pods.begin();
+        pods.await(ofSeconds(3), "the new instance leads", () -> Stream.of(STATE, JOB)
+                .allMatch(group -> next.status(group).role() == Role.LEADER));
+
+        assertThat(seen).isNotEmpty().noneMatch(Leadership.Leading.class::isInstance);
+        assertNothingIsLost(next, "the leader was killed");
+    }
+
+    @Test
+    void shouldLetAMemberThatStaysTakeOverBeforeOneThatStops() {
+        pods.settings = builder -> builder.writeThrough(true);
+        List<Pod> three = pods.start(3);
+        Pod stopping = three.get(1);
+        List<HaEvent> proposals = new ArrayList<>();
+        stopping.node.events().subscribe(event -> {
+            if (event instanceof HaEvent.TakeOver step && step.step() == HaEvent.TakeOverStep.PROPOSED) {
+                proposals.add(step);
+            }
+        });
+        write(stopping.call(() -> stopping.node.prepareClose(ofSeconds(5))), three.get(0));
+
+        three.get(0).process.kill();
+        pods.pass(12);
+
+        assertThat(proposals).isEmpty();
+        assertThat(three.get(2).status(STATE).role()).isEqualTo(Role.LEADER);
+    }
+
+    private void write(CompletableFuture<?> after, Pod pod) {
+        pods.simulator.world().join(after);
+        acknowledged.add(pod.call(() -> pod.shared.counter("documents").add(1)));
+        pods.pass(1);
     }
 
     @Test

@@ -355,9 +355,9 @@ public sealed interface Event {
     record Ranks(SortedMap<NodeId, Integer> ranks, boolean transfers) implements Event {}
 
     /**
-     * The replica will be stopped soon. It works as before until then, but it does not take over, is no target of a
-     * transfer, and gives away the leadership whenever it has it and another replica could lead. Sent before
-     * {@link Stop}, which may follow at any time.
+     * The replica will be stopped soon. It works as before until then, but it is no target of a transfer, and gives
+     * away the leadership whenever it has it and another replica could lead. It takes over only in a group with a store
+     * lease, and only if no other member does. Sent before {@link Stop}, which may follow at any time.
      */
     record PrepareStop() implements Event {}
 

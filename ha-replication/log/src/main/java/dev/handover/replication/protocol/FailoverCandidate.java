@@ -1,6 +1,7 @@
 package dev.handover.replication.protocol;
 
 import dev.handover.Configuration;
+import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.Role;
 import dev.handover.coordination.VersionedConfiguration;
@@ -80,7 +81,25 @@ final class FailoverCandidate {
 
     private boolean mayPropose() {
         boolean never = state.options.learner(); // R22: a configured learner never leads
-        return state.started && !state.isStopping() && agent.proposal() == null && !never;
+        return state.started && isCandidate() && agent.proposal() == null && !never;
+    }
+
+    /**
+     * R18: returns whether a stop lets this replica take over. Where new instances replace lost members, a stopping
+     * member objects to that (D3), so it must be able to lead them itself. A group on disks waits for its leader instead.
+     */
+    boolean isCandidate() {
+        Configuration configuration = agent.configuration();
+        if (!state.isStopping() || configuration == null) {
+            return !state.isStopping();
+        }
+        NodeId leader = configuration.leader().node();
+        long others =
+                state.connected.stream().filter(node -> !node.equals(leader)).count();
+        return !state.stopping
+                && state.storeLease.isRequired()
+                && state.applier.obstacle != Event.Obstacle.WRONG_STATE
+                && others + 1 >= configuration.minInSync(); // otherwise, it could neither serve nor close the group
     }
 
     private void propose(VersionedConfiguration known, List<ReplicaId> inSync, String reason) {

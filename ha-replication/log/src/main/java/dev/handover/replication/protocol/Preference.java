@@ -104,6 +104,9 @@ final class Preference {
             }
         }
         long timeout = state.options.failureTimeoutNanos();
+        if (state.isStopping()) {
+            return 2 * timeout; // R18: longer than the wait of any member that stays
+        }
         boolean betterOff = (isUnwell() || !gone && state.contact.isInMinority(configuration)) && (others || !gone);
         // R15: a replica that has room, or could answer at once, should rather lead
         boolean letsGoFirst = preferred || others && (state.disk.lacksRoom() || state.applier.isBehind() || lags);

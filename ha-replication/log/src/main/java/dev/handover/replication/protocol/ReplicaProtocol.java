@@ -282,7 +282,7 @@ public final class ReplicaProtocol {
     }
 
     private void configurationRead(@Nullable VersionedConfiguration current, long firstEpoch) {
-        boolean takesOver = following.suspects() && !state.isStopping(); // R18: a stopping replica is no candidate
+        boolean takesOver = following.suspects() && failover.isCandidate();
         agent.configurationRead(current, roles.leading() != null ? transfer.wantsAgain() : !state.started || takesOver);
         startup.configurationRead(current, firstEpoch);
         roles.settle();

@@ -559,8 +559,8 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "r18-ready-takes-over",
                     "takes over while it is being stopped",
                     "FailoverCandidate.java",
-                    "return state.started && !state.isStopping() &&",
-                    "return state.started && !state.stopping &&"),
+                    "&& state.storeLease.isRequired()",
+                    ""),
             new Mutation(
                     "R18",
                     "r18-ready-keeps",

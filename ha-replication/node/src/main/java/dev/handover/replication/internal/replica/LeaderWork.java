@@ -36,6 +36,7 @@ public final class LeaderWork {
     private final JobLease lease;
     private volatile Supplier<@Nullable String> heldBack = () -> null;
     private volatile LongSupplier contactAge = () -> Long.MAX_VALUE;
+    private volatile boolean onlyHandsOver;
     private volatile boolean tasksEnded;
     private volatile boolean listenersEnded;
 
@@ -53,7 +54,12 @@ public final class LeaderWork {
 
     /** Returns why the application must not work although the replica leads; null if it may. */
     public @Nullable String whyHeldBack() {
-        return heldBack.get();
+        return onlyHandsOver ? "this instance is stopping, and leads only to hand over" : heldBack.get();
+    }
+
+    /** Hides a leadership that has begun during a stop, so that the application begins no work in it. */
+    void setOnlyHandsOver(boolean value) {
+        onlyHandsOver = value;
     }
 
     public void setContactAge(LongSupplier nanos) {

@@ -577,8 +577,14 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
             board.check(nowNanos());
             do {
                 propose();
+                if (!shutdown.ended) {
+                    records.proposeIfDue(gathers);
+                }
                 steps.announceCommit();
                 if (steps.hasEffects()) {
+                    if (stopping.isUnderWay()) {
+                        shutdown.leaderWork().setOnlyHandsOver(stopping.hasTakenOver());
+                    }
                     execute(steps.takeEffects());
                 }
                 unreportedBytes = core.uncommittedBytes();

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * An orderly stop of one group on this node, in three parts. First, the core transfers the leadership, and does not
- * accept it again from then on. Then, waiting callers on this node are answered. Then, the core leaves the group. Each
+ * An orderly stop of one group on this node, in three parts. First, the core transfers the leadership, and from then
+ * on leads only to hand over. Then, waiting callers on this node are answered. Then, the core leaves the group. Each
  * part takes at most the drain timeout, and whatever is unfinished then is skipped, so closing always ends. The first
  * part can begin earlier, while callers are still served. Belongs to the event loop.
  */
@@ -48,6 +48,7 @@ public final class StopSequence {
     private final long drainNanos;
     private final List<Waiter> waiters = new ArrayList<>();
     private boolean prepared;
+    private boolean hasFollowed;
     private Part part = Part.NOT_BEGUN;
     private long deadlineNanos;
 
@@ -89,6 +90,12 @@ public final class StopSequence {
     private void enter(Part next) {
         part = next;
         deadlineNanos = replica.environment().nanoTime() + drainNanos;
+    }
+
+    /** Returns whether this replica has begun to lead after its stop began. Call it before each change of a stop is published. */
+    boolean hasTakenOver() {
+        hasFollowed |= !core.role().leads();
+        return hasFollowed && core.role().leads();
     }
 
     /** Returns whether a stop is in progress, so that the replica needs ticks. */
