@@ -79,8 +79,18 @@ public sealed interface Event {
      */
     record Unvouched(NodeId peer, long heardNanos) implements Event {}
 
-    /** Commands for the leader. {@link Effect.Accepted} or {@link Effect.Rejected} answers each of them. */
-    record Propose(List<? extends Proposed> proposals) implements Event {}
+    /**
+     * Commands for the leader. {@link Effect.Accepted} or {@link Effect.Rejected} answers each of them.
+     *
+     * @param records records of outcomes (O1), which are appended before the commands and share their commit. No limit
+     *     applies to them, and no effect answers them
+     */
+    record Propose(List<? extends Proposed> proposals, List<? extends Proposed> records) implements Event {
+        /** Creates the event without records. */
+        public Propose(List<? extends Proposed> proposals) {
+            this(proposals, List.of());
+        }
+    }
 
     /**
      * Reads that may be answered under a lease (R16). {@link Effect.ReadLeased} answers each of them. If there is no

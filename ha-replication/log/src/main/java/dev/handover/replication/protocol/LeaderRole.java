@@ -279,47 +279,56 @@ final class LeaderRole {
         return !lacksRecord() && Math.min(state.commitIndex, heir.match) >= recordIndex;
     }
 
-    void propose(List<? extends Proposed> proposals) {
-        if (!proposals.isEmpty() && proposals.get(0).sessionId() == LogEntry.OUTCOMES_SESSION && recovery == null) {
-            append(proposals); // O1: no limit applies, because the callers already have their answers
-            recordIndex = state.log.lastIndex();
-            recordedIndex = proposals.get(0).sequence();
-            return;
+    /** O1: records pass all limits, because the callers of their commands already have their answers. */
+    void propose(List<? extends Proposed> commands, List<? extends Proposed> records) {
+        Effect.Rejection rejection = commands.isEmpty() ? null : whyRejected();
+        if (rejection == null && recovery == null) {
+            append(records, commands);
+        } else if (rejection != null) {
+            state.effects.add(new Effect.Rejected(commands, rejection));
+            propose(List.of(), records);
         }
-        if (drainDeadlineNanos != Long.MAX_VALUE || recovery != null) {
-            state.effects.add(new Effect.Rejected(proposals, Effect.Rejection.NOT_LEADER));
-            return;
-        }
-        if (group.configuration.inSync().size() < group.configuration.minInSync()) {
-            state.effects.add(new Effect.Rejected(proposals, Effect.Rejection.TOO_FEW_IN_SYNC));
-            return;
-        }
-        if (quorum.uncommittedBytes() > state.options.maxUncommittedBytes()) {
-            state.effects.add(new Effect.Rejected(proposals, Effect.Rejection.OVERLOADED));
-            return;
-        }
-        append(proposals);
     }
 
-    private void append(List<? extends Proposed> proposals) {
+    private Effect.@Nullable Rejection whyRejected() {
+        if (drainDeadlineNanos != Long.MAX_VALUE || recovery != null) {
+            return Effect.Rejection.NOT_LEADER;
+        } else if (group.configuration.inSync().size() < group.configuration.minInSync()) {
+            return Effect.Rejection.TOO_FEW_IN_SYNC;
+        }
+        return quorum.uncommittedBytes() > state.options.maxUncommittedBytes() ? Effect.Rejection.OVERLOADED : null;
+    }
+
+    /** Appends both lists as one batch, which costs one write to each disk and to the database. */
+    private void append(List<? extends Proposed> records, List<? extends Proposed> commands) {
+        int count = records.size() + commands.size();
+        if (count == 0) {
+            return;
+        }
         long first = state.log.lastIndex() + 1;
         long timestamp = clock.timestamp(); // R19: log time never decreases
-        List<LogEntry> entries = new ArrayList<>(proposals.size());
+        List<LogEntry> entries = new ArrayList<>(count);
         long bytes = 0;
         LogEntry last = null;
-        for (Proposed proposal : proposals) {
-            LogEntry entry =
-                    LogEntry.after(last, first + entries.size(), group.configuration.epoch(), timestamp, proposal);
-            entries.add(entry);
-            bytes += entry.size();
-            last = entry;
-            commandIndex = entry.isCommand() ? entry.index() : commandIndex;
+        for (int i = 0; i < count; i++) {
+            Proposed proposal = i < records.size() ? records.get(i) : commands.get(i - records.size());
+            last = LogEntry.after(last, first + i, group.configuration.epoch(), timestamp, proposal);
+            entries.add(last);
+            bytes += last.size();
+            if (last.isCommand()) {
+                commandIndex = last.index();
+            } else if (last.isOutcomeRecord()) {
+                recordIndex = last.index();
+                recordedIndex = last.sequence();
+            }
         }
         state.log.append(entries);
         state.leases.demanded();
         quorum.appended(bytes);
-        catchUpThrottle.appended(entries.size());
-        state.effects.add(new Effect.Accepted(proposals, first, group.configuration.epoch()));
+        catchUpThrottle.appended(count);
+        if (!commands.isEmpty()) {
+            state.effects.add(new Effect.Accepted(commands, first + records.size(), group.configuration.epoch()));
+        }
         shipping.appended(bytes);
     }
 

@@ -166,7 +166,7 @@ public final class ReplicaProtocol {
         if (event instanceof Event.Received received) {
             peers.received(received.from(), received.message());
         } else if (event instanceof Event.Propose propose) {
-            propose(propose.proposals());
+            propose(propose);
         } else if (event instanceof Event.Persisted persisted) {
             persisted(persisted.writeId());
         } else if (event instanceof Event.Applied applied) {
@@ -294,12 +294,12 @@ public final class ReplicaProtocol {
 
     // ---- work
 
-    private void propose(List<? extends Proposed> proposals) {
+    private void propose(Event.Propose event) {
         LeaderRole leading = roles.leading();
         if (leading != null) {
-            leading.propose(proposals);
-        } else {
-            state.effects.add(new Effect.Rejected(proposals, Effect.Rejection.NOT_LEADER));
+            leading.propose(event.proposals(), event.records());
+        } else if (!event.proposals().isEmpty()) {
+            state.effects.add(new Effect.Rejected(event.proposals(), Effect.Rejection.NOT_LEADER));
         }
     }
 

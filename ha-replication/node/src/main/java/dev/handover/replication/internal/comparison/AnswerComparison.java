@@ -80,11 +80,11 @@ public final class AnswerComparison {
     private long snapshotIndex;
     private @Nullable Runnable waitingSnapshot;
     private Set<NodeId> sameBuild = Set.of();
-    private boolean leadsOtherBuild;
     private long comparedIndex;
     private long differedNanos;
 
     private volatile boolean isLeaving;
+    private volatile boolean leadsOtherBuild;
     private volatile long checkedIndex;
     private volatile boolean hasPassed;
     private volatile List<NodeId> keepers = List.of();
@@ -236,11 +236,20 @@ public final class AnswerComparison {
         barrierEpoch = barrier.epoch();
     }
 
-    /** Called after a batch was applied. */
-    public void applied() {
-        if (mark != 0 && (isLeaving || leadsOtherBuild || outcomes.checkedIndex() < barrierIndex)) {
+    /** O1: returns whether a replica may wait for each record. The build of another site is not known. Any thread. */
+    public boolean recordsEachBatch() {
+        return leadsOtherBuild || replica.node().options().topology().otherSite() != null;
+    }
+
+    /** Called before the callers of a batch get their answers, so that its record precedes their next commands. */
+    public void decided() {
+        if (mark != 0 && (isLeaving || recordsEachBatch() || outcomes.checkedIndex() < barrierIndex)) {
             record();
         }
+    }
+
+    /** Called after a batch was applied and answered. */
+    public void applied() {
         releaseSnapshot(false);
         if (results.index() - reportedIndex >= MAX_UNREPORTED || !hasPassed && reportedIndex < barrierIndex) {
             exchange();

@@ -3,14 +3,29 @@ package dev.handover.replication.internal.replica;
 import dev.handover.replication.internal.requests.CoreSteps;
 import dev.handover.replication.internal.site.ReplicaSite;
 import dev.handover.replication.internal.state.GroupApplier;
+import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.protocol.Effect;
 import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.Proposed;
 import dev.handover.replication.protocol.ReplicaStatus;
 import dev.handover.replication.site.SiteLink;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
-/** The event loop's part in the records of outcomes: when they are urgent, and where a replica finds them. */
-final class RecordFlow {
+/**
+ * The event loop's part in the records of outcomes: when a leader appends them, and where a replica finds them.
+ *
+ * <p>A record that has a commit of its own delays the next command by that commit. So if the last batch has followed
+ * its record more quickly than a commit takes, the next record waits for the next batch, and both share one commit.
+ * Otherwise, it is appended at once, because reads on another build wait for it.
+ */
+final class RecordFlow implements Consumer<List<Proposed>> {
+    // A record waits for as long as the last commit took, within these limits.
+    private static final long MIN_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
     /** The fetches of the protocol core have positive numbers. */
     private static final long READ_AHEAD = -1;
 
@@ -20,6 +35,15 @@ final class RecordFlow {
     private final ReplicaStatus core;
     private final CoreSteps steps;
     private final GroupApplier applied;
+    private final NodeLoop loop;
+    private List<Proposed> waiting = List.of();
+    private long batchNanos;
+
+    /** A batch before this time would have waited for the commit of the last record. */
+    private long commitEndNanos;
+
+    private long dueNanos;
+    private boolean expectsBatch;
     private boolean isFetching;
     private Event.Obstacle obstacle = Event.Obstacle.NONE;
 
@@ -28,6 +52,7 @@ final class RecordFlow {
         this.replica = replica;
         this.core = core;
         applied = replica.appliedState();
+        loop = replica.node().loop();
     }
 
     /** Returns whether the event must not reach the protocol core. */
@@ -38,11 +63,59 @@ final class RecordFlow {
             return true;
         } else if (event instanceof Event.SnapshotReceived received) {
             applied.restores().add(() -> applied.installIfWrong(received.position()));
+        } else if (event instanceof Event.Propose propose) { // only records arrive in this way
+            add(propose.records());
+            return true;
         }
-        // Only records arrive in this way. Their tag is the leadership in which they were written.
-        return event instanceof Event.Propose record
-                && (record.proposals().get(0).tag() != replica.standing().leadsSinceEpoch()
-                        || gate() == SiteLink.Gate.SEALED);
+        return false;
+    }
+
+    private void add(List<? extends Proposed> records) {
+        loop.readClock();
+        long commitNanos = Math.min(loop.nowNanos() - batchNanos, MAX_WAIT_NANOS);
+        commitEndNanos = loop.nowNanos() + commitNanos;
+        if (waiting.isEmpty()) {
+            waiting = new ArrayList<>();
+            dueNanos = loop.nowNanos() + Math.max(commitNanos, MIN_WAIT_NANOS);
+        }
+        waiting.addAll(records);
+        replica.touch();
+    }
+
+    /** Proposes a batch of commands, together with the records that wait. */
+    @Override
+    public void accept(List<Proposed> commands) {
+        batchNanos = loop.nowNanos();
+        expectsBatch = batchNanos - commitEndNanos < 0;
+        steps.ask(new Event.Propose(commands, takeWaiting()));
+    }
+
+    /**
+     * Proposes the records that should not wait any longer.
+     *
+     * @param gathers whether commands wait for a later batch
+     */
+    void proposeIfDue(boolean gathers) {
+        if (waiting.isEmpty()) {
+            return;
+        }
+        boolean mayWait = applied.comparison().recordsEachBatch() && !core.isLeaving() && gate() == SiteLink.Gate.OPEN;
+        if (mayWait && (expectsBatch || gathers) && loop.nowNanos() - dueNanos < 0) {
+            loop.touchAt(replica.driver(), dueNanos);
+        } else {
+            steps.ask(new Event.Propose(List.of(), takeWaiting()));
+        }
+    }
+
+    /** Drops the records of an earlier leadership, which their tags show. The next leader records what is missing. */
+    private List<Proposed> takeWaiting() {
+        List<Proposed> records = waiting;
+        if (!records.isEmpty()) {
+            waiting = List.of();
+            long term = replica.standing().leadsSinceEpoch();
+            records.removeIf(record -> record.tag() != term || gate() == SiteLink.Gate.SEALED);
+        }
+        return records;
     }
 
     /** Called after the effects of the core were executed. */

@@ -661,7 +661,8 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
         if (!gathers && core.role() != Role.FAULTED) {
             // Commands that wait after a fault were never sent, and fail with that information.
             boolean drains = gate == SiteLink.Gate.DRAINING;
-            requests.propose(nowNanos(), core.role().leads(), drains, intake == Intake.CLOSED, roomBytes, room, steps);
+            requests.propose(
+                    nowNanos(), core.role().leads(), drains, intake == Intake.CLOSED, roomBytes, room, records);
         }
         askForReads();
     }

@@ -13,7 +13,6 @@ import dev.handover.replication.internal.releases.CheckHost;
 import dev.handover.replication.internal.settings.NodeOptions;
 import dev.handover.replication.internal.state.GroupApplier;
 import dev.handover.replication.protocol.Effect;
-import dev.handover.replication.protocol.Event;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message;
 import dev.handover.replication.protocol.Proposal;
@@ -21,6 +20,7 @@ import dev.handover.replication.protocol.Proposed;
 import dev.handover.replication.protocol.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,6 +103,7 @@ public final class Requests {
      * @param drains whether only those are proposed that other nodes have sent, because the site is being switched
      * @param refuses whether they are refused instead
      * @param maxBytes approximate limit, beyond which commands continue to wait
+     * @param core passes the commands to the protocol core
      */
     public void propose(
             long nowNanos,
@@ -111,7 +112,7 @@ public final class Requests {
             boolean refuses,
             long maxBytes,
             DiskRoom room,
-            CoreSteps core) {
+            Consumer<List<Proposed>> core) {
         batch.clear();
         batching.sent();
         // Half is left for this node's callers, so that neither side starves.
@@ -126,7 +127,7 @@ public final class Requests {
         if (!batch.isEmpty()) {
             if (room.checkFreeSpace(leads) && !refuses) {
                 holds.proposing(batch);
-                core.ask(new Event.Propose(batch));
+                core.accept(batch);
             } else {
                 pendingAnswers.rejected(batch, Effect.Rejection.OVERLOADED, commands::rejected);
             }
@@ -160,9 +161,6 @@ public final class Requests {
             if (!LightApply.post(replica.node(), task)) {
                 replica.node().applier().run(task);
             }
-        } else if (effect instanceof Effect.Accepted record && isRecord(record.proposals())
-                || effect instanceof Effect.Rejected late && isRecord(late.proposals())) {
-            return true; // no caller waits for it, and the next leader records what is missing
         } else if (effect instanceof Effect.Accepted accepted) {
             pendingAnswers.accepted(accepted.proposals(), accepted.firstIndex(), accepted.epoch());
             int count = accepted.proposals().size();
@@ -185,10 +183,6 @@ public final class Requests {
             return false;
         }
         return true;
-    }
-
-    private static boolean isRecord(List<? extends Proposed> proposals) {
-        return proposals.get(0).sessionId() == LogEntry.OUTCOMES_SESSION;
     }
 
     /**

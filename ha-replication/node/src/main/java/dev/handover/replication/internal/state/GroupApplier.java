@@ -469,6 +469,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
     private void endBatch(Answers answers, List<byte[]> results, Map<NodeId, List<Reply>> replies, long bytes) {
         boolean isWhole = !failed;
         readableIndex = isWhole ? appliedIndex : -1;
+        comparison.decided();
         send(replies);
         give(answers, results, bytes, isWhole);
         roles.callOnLeaderIfDue();
