@@ -40,6 +40,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -50,6 +52,7 @@ final class Bank implements AutoCloseable {
     static final int SMALL = 5;
     static final int MEDIUM = 50;
     static final int LARGE = 90;
+    static final int HUGE_BYTES = 4 << 20;
     private static final String VOTERS = "w1=w1:7101,w2=w2:7101,w3=w3:7101";
 
     enum Trait {
@@ -69,8 +72,12 @@ final class Bank implements AutoCloseable {
         /** Encodes equal answers in one of two ways, which each process chooses, as with {@code Set.of}. */
         RANDOM_ORDER,
         NO_DIGEST,
+        /** Changes its state before it rejects a command. */
+        COUNTS_REJECTIONS,
         /** Has a snapshot that is much larger than its log. */
         BULKY_STATE,
+        /** Has a snapshot whose upload takes many statements. */
+        HUGE_STATE,
         ACCEPTS
     }
 
@@ -97,10 +104,17 @@ final class Bank implements AutoCloseable {
             int limit = traits.contains(Trait.LOW_LIMIT)
                     ? SMALL
                     : isLimited || traits.contains(Trait.LIMIT) ? MEDIUM : LARGE;
-            if (amount < 0 || amount > limit) {
+            boolean accepts = amount >= 0 && amount <= limit;
+            if (command.payload().length > Integer.BYTES) {
+                int id = ByteBuffer.wrap(command.payload()).getInt(1);
+                decisions.accept(id, accepts);
+                if (accepts) {
+                    booked.set(id);
+                }
+            }
+            if (!accepts) {
+                total += traits.contains(Trait.COUNTS_REJECTIONS) ? 1 : 0;
                 throw new CommandRejectedException("not " + amount);
-            } else if (command.payload().length > Integer.BYTES) {
-                booked.set(ByteBuffer.wrap(command.payload()).getInt(1));
             }
             isLimited |= amount == 0 && traits.contains(Trait.LIMIT_BY_COMMAND);
             total += amount + (amount == LARGE && traits.contains(Trait.FEE) ? 1 : 0);
@@ -134,7 +148,8 @@ final class Bank implements AutoCloseable {
                 data.writeLong(copy);
                 data.writeInt(ids.length);
                 data.write(ids);
-                byte[] rest = new byte[traits.contains(Trait.BULKY_STATE) ? 200_000 : 0];
+                int bulk = traits.contains(Trait.BULKY_STATE) ? 200_000 : 0;
+                byte[] rest = new byte[traits.contains(Trait.HUGE_STATE) ? HUGE_BYTES : bulk];
                 new SplittableRandom(1).nextBytes(rest);
                 data.write(rest);
             };
@@ -157,13 +172,17 @@ final class Bank implements AutoCloseable {
     final List<HaEvent> events = new ArrayList<>();
     private final RandomGenerator random;
     private final Store store;
-    private final SimulatedDatabase database;
+    final SimulatedDatabase database;
     final SimulatedNetwork network;
     private final Map<String, SimulatedDisk> disks = new HashMap<>();
+    private final List<SimulatedProcess> voters = new ArrayList<>();
     long acknowledged;
 
     /** Further settings of the instances that start from now on. */
     Consumer<HaNode.Builder> settings = builder -> {};
+
+    /** Gets the id and the outcome whenever any replica applies a command that has an id. */
+    BiConsumer<Integer, Boolean> decisions = (id, isAccepted) -> {};
 
     Bank(long seed, Store store) {
         this.store = store;
@@ -174,6 +193,7 @@ final class Bank implements AutoCloseable {
         database = new SimulatedDatabase(simulator);
         for (String witness : store == Store.VOTERS ? List.of("w1", "w2", "w3") : List.<String>of()) {
             SimulatedProcess process = simulator.newProcess(witness);
+            voters.add(process);
             process.newThread("main", () -> builder(witness, process).start()).start();
         }
     }
@@ -295,9 +315,12 @@ final class Bank implements AutoCloseable {
             });
         }
 
+        CompletableFuture<Long> read() {
+            return log.read(Consistency.LINEARIZABLE, () -> account.total);
+        }
+
         long total() {
-            return ended(log.read(Consistency.LINEARIZABLE, () -> account.total))
-                    .join();
+            return ended(read()).join();
         }
 
         void hasEverything() {
@@ -342,6 +365,24 @@ final class Bank implements AutoCloseable {
     Pod launch(String name, String version, Set<Trait> traits) {
         transcript.note("start " + name + " " + version + " " + new TreeSet<>(traits));
         return new Pod(name, version, traits);
+    }
+
+    /** Lets the database or the voters answer these instances after about this time. */
+    void delayStore(Duration time, List<String> names) {
+        database.latency(time, time);
+        for (String voter : List.of("w1", "w2", "w3")) { // a change takes up to two round trips
+            names.forEach(name -> network.delay(name, voter, time.dividedBy(4)));
+        }
+    }
+
+    /** Lets the database or the voters answer nothing for this time. Returns at once. */
+    void stallStore(Duration time) {
+        database.freeze();
+        voters.forEach(SimulatedProcess::pause);
+        simulator.world().timers().after(time.toNanos(), TimeUnit.NANOSECONDS, () -> {
+            database.thaw();
+            voters.forEach(SimulatedProcess::resume);
+        });
     }
 
     boolean hasFoundADifference() {

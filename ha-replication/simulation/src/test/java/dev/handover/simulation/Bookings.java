@@ -15,32 +15,54 @@ import java.util.concurrent.CompletionException;
 
 /** What the callers of a {@link Bank} have submitted, and what they were told. */
 final class Bookings {
-    /** The stated limit of a quarter of a second, and the time for the commit of a record. */
-    static final long UNRECORDED_NANOS = Duration.ofMillis(280).toNanos();
+    /** The stated limit of a quarter of a second, and the time for the commit of a record with a quick store. */
+    private static final long UNRECORDED_NANOS = Duration.ofMillis(280).toNanos();
 
-    /** An answer may be in transit for this long when its leader is killed. */
+    /** A command may still be applied this long after its leader has failed, because messages are in transit. */
     private static final long TRANSIT_NANOS = Duration.ofMillis(30).toNanos();
+
+    /** After this time without a fault, a command that was applied has its record. */
+    private static final long SETTLED_NANOS = Duration.ofSeconds(3).toNanos();
+
+    /** A time in which the stated limit lets a successor decide commands again. */
+    private record Exposure(long fromNanos, long toNanos) {}
 
     /** One command. */
     final class Booking {
         final int id = all.size();
         final int amount;
+        final Pod pod;
+        final long submittedNanos = bank.simulator.nowNanos();
         long toldNanos = Long.MAX_VALUE;
         boolean isAccepted;
         boolean isPending = true;
 
-        private Booking(int amount) {
+        // What the replicas have made of it.
+        private long firstAppliedNanos = Long.MAX_VALUE;
+        private boolean isAcceptedSomewhere;
+        private boolean isRejectedSomewhere;
+
+        /** Whether a read has shown the outcome, which was open until then. */
+        private boolean isSettled;
+
+        private Booking(Pod pod, int amount) {
+            this.pod = pod;
             this.amount = amount;
         }
 
         /** Returns whether a successor may have decided it again. */
         boolean isExposed() {
-            return killedLeaders.stream()
-                    .anyMatch(kill -> toldNanos > kill - UNRECORDED_NANOS && toldNanos < kill + TRANSIT_NANOS);
+            return exposures.stream()
+                    .anyMatch(time -> firstAppliedNanos > time.fromNanos && firstAppliedNanos < time.toNanos);
         }
 
-        boolean isFinal() {
-            return toldNanos != Long.MAX_VALUE && !isExposed();
+        private boolean isFinal() {
+            return isSettled || toldNanos != Long.MAX_VALUE && (amount <= Bank.SMALL || !isExposed());
+        }
+
+        /** Returns whether the history has, or may get, this outcome. */
+        boolean mayEnd(boolean accepted) {
+            return isFinal() ? isAccepted == accepted : accepted ? isAcceptedSomewhere : isRejectedSomewhere;
         }
 
         @Override
@@ -52,20 +74,33 @@ final class Bookings {
 
     private final Bank bank;
     private final List<Booking> all = new ArrayList<>();
-    private final List<Long> killedLeaders = new ArrayList<>();
+    private final List<Exposure> exposures = new ArrayList<>();
+    private final List<Booking> pending = new ArrayList<>();
 
     /** The bookings on which releases disagree. */
     final List<Booking> disputed = new ArrayList<>();
 
     long servedNanos;
 
+    /** How long the store takes for an answer. A record may need two. */
+    long storeNanos;
+
+    private long disturbedNanos;
+
     Bookings(Bank bank) {
         this.bank = bank;
+        bank.decisions = (id, isAccepted) -> {
+            Booking booking = all.get(id);
+            booking.firstAppliedNanos = Math.min(booking.firstAppliedNanos, bank.simulator.nowNanos());
+            booking.isAcceptedSomewhere |= isAccepted;
+            booking.isRejectedSomewhere |= !isAccepted;
+        };
     }
 
-    void submit(Pod pod, int amount, int bytes) {
-        Booking booking = new Booking(amount);
+    Booking submit(Pod pod, int amount, int bytes) {
+        Booking booking = new Booking(pod, amount);
         all.add(booking);
+        pending.add(booking);
         if (amount > Bank.SMALL) {
             disputed.add(booking);
         }
@@ -81,15 +116,35 @@ final class Bookings {
             }
             booking.isPending = false;
         });
+        return booking;
     }
 
-    void leaderIsKilled() {
-        killedLeaders.add(bank.simulator.nowNanos());
+    /** Returns the bookings whose callers still wait. */
+    List<Booking> pending() {
+        pending.removeIf(booking -> !booking.isPending);
+        return pending;
+    }
+
+    /** Returns how long a command may lack its record. */
+    long unrecordedNanos() {
+        return UNRECORDED_NANOS + 2 * storeNanos;
+    }
+
+    /** Notes that the leader fails now, and may still answer during this time. */
+    void leaderFails(Duration time) {
+        long now = bank.simulator.nowNanos();
+        exposures.add(new Exposure(now - unrecordedNanos(), now + time.toNanos() + TRANSIT_NANOS));
+        disturbed(time);
+    }
+
+    /** Notes that records may be late during this time. */
+    void disturbed(Duration time) {
+        disturbedNanos = Math.max(disturbedNanos, bank.simulator.nowNanos() + time.toNanos());
     }
 
     /**
      * Reads the state of an instance, and compares it with what callers were told before. Completes with the
-     * contradiction, or an empty text.
+     * contradiction, or an empty text. An old booking that has no final outcome gets the one that the read shows.
      *
      * @param graceNanos disputed bookings that are younger are not compared
      */
@@ -98,16 +153,25 @@ final class Bookings {
         return pod.log.read(Consistency.LINEARIZABLE, () -> {
             BitSet booked = pod.account.booked;
             for (Booking booking : all) {
-                boolean isDisputed = booking.amount > Bank.SMALL;
-                if (booking.toldNanos < asked - (isDisputed ? graceNanos : 0)
-                        && booked.get(booking.id) != booking.isAccepted
-                        && !(isDisputed && booking.isExposed())) {
+                long age = booking.amount > Bank.SMALL ? graceNanos : 0;
+                if (!booking.isFinal()) {
+                    settleIfOld(booking, pod, asked);
+                } else if (booking.toldNanos < asked - age && booked.get(booking.id) != booking.isAccepted) {
                     return pod.name + " contradicts " + booking;
                 }
             }
             long sum = booked.stream().map(id -> all.get(id).amount).sum();
             return sum == pod.account.total ? "" : pod.name + " has applied a booking twice";
         });
+    }
+
+    private void settleIfOld(Booking booking, Pod pod, long askedNanos) {
+        long since = Math.max(booking.firstAppliedNanos, Math.max(disturbedNanos, pod.checkedNanos));
+        if (!booking.isPending && since < askedNanos - SETTLED_NANOS) {
+            booking.isSettled = true;
+            booking.isAccepted = pod.account.booked.get(booking.id);
+            booking.toldNanos = bank.simulator.nowNanos();
+        }
     }
 
     void assertComplete(Pod pod) {

@@ -437,6 +437,20 @@ enum ReleaseStory {
             successor.hasEverything();
             successor.restart("2", LIMIT).neverReady("rejects the command at index");
         }
+    },
+    /** Only the last instance can upload, and it has never seen a snapshot of the old build. */
+    SNAPSHOT_OF_ANOTHER_BUILD_IS_PASSED_ON {
+        @Override
+        void play(Bank bank) {
+            Pod old = withALargeAmountAfterTheArchivedSnapshot(bank);
+            Pod first = bank.start("b", "2", LIMIT, BULKY_STATE).ready();
+            first.takeOverFrom(old);
+            first.trickle(5);
+            Pod second = bank.start("c", "2", LIMIT, BULKY_STATE).ready();
+            first.stop();
+            old.stop();
+            second.restart("2", LIMIT, BULKY_STATE).ready().hasEverything();
+        }
     };
 
     /** This many consecutive seeds play each story on each store. */
@@ -469,6 +483,19 @@ enum ReleaseStory {
                 .forEach(name -> pods.add(bank.start(name, "1", traits).ready()));
         pods.get(0).trickle(1);
         return pods;
+    }
+
+    /** Returns a leader whose periodic snapshots follow too little log to be archived. */
+    private static Pod withALargeAmountAfterTheArchivedSnapshot(Bank bank) {
+        bank.settings =
+                builder -> builder.snapshotInterval(Duration.ofSeconds(2)).snapshotMarginEntries(0);
+        Pod leader = bank.start("a", "1", BULKY_STATE).ready();
+        leader.trickle(1);
+        leader.snapshot();
+        leader.trickle(1);
+        leader.book(LARGE);
+        leader.trickle(5);
+        return leader;
     }
 
     private static CompletableFuture<SwitchResult> bake(Bank bank, Pod pod) {

@@ -57,6 +57,7 @@ final class SimulatedArchiveTable implements ArchiveTable {
     @Override
     public boolean insert(Part part) throws DatabaseException {
         session.transfer(part.content().length);
+        database.archivedBytes += part.content().length;
         return execute(rows -> rows.putIfAbsent(part.name(), rowOf(part)) == null);
     }
 

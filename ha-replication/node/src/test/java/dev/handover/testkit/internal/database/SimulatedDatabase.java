@@ -183,6 +183,7 @@ public final class SimulatedDatabase {
     private long aheadMillis;
     private long statements;
     private long contentBytes;
+    long archivedBytes;
 
     /** Creates a server that runs and has no tables. */
     public SimulatedDatabase(Simulator simulator) {
@@ -372,6 +373,11 @@ public final class SimulatedDatabase {
     /** Returns the number of bytes of content that queries of the configuration store have returned. */
     public long contentBytes() {
         return contentBytes;
+    }
+
+    /** Returns the number of bytes of content that were sent to the archive's table. */
+    public long archivedBytes() {
+        return archivedBytes;
     }
 
     /** Returns the number of rows in all tables. */
