@@ -220,6 +220,17 @@ class RolloutCostTest {
     }
 
     @Test
+    void shouldWarnOfASeriesOfSuchRejectionsBetweenTwoCheckpoints() {
+        Pod pod = bank.start("a", "1", COUNTS_REJECTIONS).ready();
+        for (int amount : List.of(SMALL, -1, SMALL, -1)) {
+            CompletableFuture<?> unused = pod.log.submit(new byte[] {(byte) amount});
+        }
+        pod.book(SMALL);
+
+        assertThat(warnings("and then rejected")).hasSize(1);
+    }
+
+    @Test
     void shouldNotWarnOfRejectionsThatChangeNothing() {
         bank.start("a", "1").ready().trickle(20);
 

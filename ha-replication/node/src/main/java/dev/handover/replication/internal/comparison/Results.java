@@ -23,6 +23,9 @@ public final class Results {
     /** With few commands, checkpoints follow the log's time, which all replicas see at the same entries. */
     private static final int PERIOD_MILLIS = 256;
 
+    /** Rejections often come in a series, so this many commands after the first one are all checked. */
+    private static final int SAMPLES = 16;
+
     private final ReplicaContext replica;
     private final StateMachine machine;
     private final AnswerDigest digest = new AnswerDigest();
@@ -37,6 +40,9 @@ public final class Results {
 
     /** The state at the last checkpoint, until a command is accepted or a rejection is compared with it. */
     private OptionalLong unchanged = OptionalLong.empty();
+
+    /** Number of commands before which the state is still to be taken; negative before the first rejection. */
+    private int samples = -1;
 
     private boolean hasWarnedOfRejection;
 
@@ -60,6 +66,10 @@ public final class Results {
         if (entry.index() % WINDOW == 0 || index == restoredIndex || next != period && !isReplaying()) {
             checkpoint();
         }
+        if (samples > 0 && unchanged.isEmpty()) {
+            samples--;
+            unchanged = state();
+        }
         period = next;
         answers += digest.value();
         digest.begin();
@@ -78,10 +88,11 @@ public final class Results {
     }
 
     /**
-     * Warns if the state machine has changed its state before it rejected the present command. Only the first command
-     * after a checkpoint is checked, because the application's digest may be expensive.
+     * Warns if the state machine has changed its state before it rejected the present command. The application's digest
+     * may be expensive, so only the first command after each checkpoint is checked, and some after the first rejection.
      */
     public void checkUnchanged() {
+        samples = samples < 0 ? SAMPLES : samples;
         OptionalLong before = unchanged;
         unchanged = OptionalLong.empty();
         if (before.isPresent() && !hasWarnedOfRejection && state().orElse(before.getAsLong()) != before.getAsLong()) {
