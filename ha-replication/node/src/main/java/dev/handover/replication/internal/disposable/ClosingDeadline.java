@@ -38,6 +38,11 @@ final class ClosingDeadline {
         return environment.nanoTime() - advancedNanos;
     }
 
+    /** Returns the time since the beginning. */
+    long ageNanos() {
+        return environment.nanoTime() - begunNanos;
+    }
+
     boolean isOver() {
         return idleNanos() >= IDLE_NANOS;
     }

@@ -250,7 +250,7 @@ public final class DisposableExtension implements NodeExtension {
             }
         }
         awaitClosed(CompletableFuture.allOf(elections.toArray(CompletableFuture[]::new)), deadline);
-        others.forEach(group -> group.closing.archiveStart(deadline));
+        others.forEach(group -> group.closing.awaitStartUpload(deadline));
     }
 
     /**

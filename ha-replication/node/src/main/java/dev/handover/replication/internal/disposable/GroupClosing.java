@@ -32,6 +32,7 @@ final class GroupClosing {
     private static final long MOMENT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long START_UPLOAD_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Replica replica;
@@ -41,7 +42,7 @@ final class GroupClosing {
     private final @Nullable ArchiveExtension archive;
     private final @Nullable UploadProgress progress;
     private final @Nullable RowWriter writer;
-    private boolean hasCompletedArchive;
+    private @Nullable CompletableFuture<?> startUpload;
 
     GroupClosing(
             Replica replica,
@@ -81,7 +82,9 @@ final class GroupClosing {
         if (index > 0 && last != null) {
             long committed = onLoop(replica.driver()::commitIndex); // R33: a follower may be ahead
             boolean archived = completeArchive(last, committed, deadline); // D5: a closed group is archived
-            hasCompletedArchive = archived;
+            if (archived) {
+                beginStartUpload(deadline);
+            }
             if (archived && committed == index) {
                 mark(last, index, deadline);
             } else if (writer != null && writer.hasStored(last, index) || restorableTo(last) >= index) {
@@ -115,14 +118,23 @@ final class GroupClosing {
     }
 
     /**
-     * O8: lets the replica's build start alone. The archive is complete without that snapshot, so call this after all
-     * groups are closed. Continues for as long as uploads advance.
+     * O8: lets the replica's build start alone. The next instance continues as soon as the group is closed, so this
+     * waits for the upload. It does not wait long, because a kill would leave the group open.
      */
-    void archiveStart(ClosingDeadline deadline) {
-        if (archive == null || progress == null || !hasCompletedArchive) {
+    private void beginStartUpload(ClosingDeadline deadline) throws InterruptedException {
+        CompletableFuture<?> upload = archive == null ? null : archive.completeStart(replica.group());
+        startUpload = upload;
+        while (upload != null && !upload.isDone() && deadline.ageNanos() < START_UPLOAD_NANOS) {
+            environment.sleep(CHECK_NANOS);
+        }
+    }
+
+    /** Waits for the rest of that upload, for as long as it advances. Call it after all groups are closed. */
+    void awaitStartUpload(ClosingDeadline deadline) {
+        CompletableFuture<?> upload = startUpload;
+        if (upload == null || progress == null) {
             return;
         }
-        CompletableFuture<?> upload = archive.completeStart(replica.group());
         try {
             while (!upload.isDone() && (deadline.advanced(progress.advancedNanos()) || !deadline.isOver())) {
                 environment.sleep(CHECK_NANOS);
