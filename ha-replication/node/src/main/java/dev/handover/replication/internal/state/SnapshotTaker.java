@@ -155,7 +155,7 @@ public final class SnapshotTaker {
             asker.completeExceptionally(closed());
         } else if (none) {
             asker.completeExceptionally(unsupported());
-        } else if (running == null && newestIndex == applied.appliedIndex() && newestIndex > 0) {
+        } else if (running == null && newestIndex == applied.appliedIndex() && newestIndex > 0 && hasRequestInIt()) {
             neededIndex = newestIndex;
             asker.complete(newestIndex);
         } else {
@@ -163,6 +163,13 @@ public final class SnapshotTaker {
             askers.add(new Asker(asker, replica.environment().nanoTime()));
             beginIfDue();
         }
+    }
+
+    /** O8: returns whether the newest snapshot shows a joining instance that it was requested, or need not show it. */
+    private boolean hasRequestInIt() {
+        return neededIndex == newestIndex
+                || applied.comparison().mark() == 0
+                || !replica.node().options().isDisposable();
     }
 
     private void begin() {
