@@ -175,7 +175,9 @@ public final class Outcomes {
      */
     private void answersDiffer(OutcomeRecord record) {
         MachineRelease other = record.release();
-        if (release.isSameAs(other) && !hasWarnedOfAnswers) {
+        if (release.isSameAs(other) && replica.standing().followsOtherSite()) {
+            report(record); // no leader compares this replica
+        } else if (release.isSameAs(other) && !hasWarnedOfAnswers) {
             hasWarnedOfAnswers = true;
             LOG.warn(
                     "{} answers the commands from index {} to {} with other bytes than node {} did with the same build."
