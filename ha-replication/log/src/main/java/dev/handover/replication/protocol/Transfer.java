@@ -34,7 +34,7 @@ final class Transfer {
         HANDED_OVER
     }
 
-    /** O2: how long commands wait for a proposal. By default, that is 4 s, which is less than their own time-out. */
+    /** O2: how long commands are held in all. By default, that is 4 s, which is less than their own time-out. */
     private static final int HOLD_DRAIN_TIMEOUTS = 2;
 
     private final ReplicaState state;
@@ -68,6 +68,7 @@ final class Transfer {
     /** The applied index when that time was set; negative before commands are held. */
     private long heldIndex;
 
+    private long heldSinceNanos;
     private boolean isAfterFault;
 
     Transfer(ReplicaState state, ConfigurationAgent agent) {
@@ -222,6 +223,7 @@ final class Transfer {
         if (!state.records() || isAfterFault || state.disk.standsStill()) {
             return true;
         } else if (heldIndex != state.apply.appliedIndex()) {
+            heldSinceNanos = heldIndex < 0 ? state.now : heldSinceNanos;
             heldIndex = state.apply.appliedIndex();
             holdUntilNanos = state.now + state.options.failureTimeoutNanos();
         }
@@ -259,7 +261,7 @@ final class Transfer {
         if (heldIndex >= 0 && !state.outcomes.sameBuild().contains(heir.node())) {
             // O2: that build may decide otherwise, so no command is answered while it may already lead.
             deadlineNanos =
-                    Math.max(deadlineNanos, state.now + HOLD_DRAIN_TIMEOUTS * state.options.drainTimeoutNanos());
+                    Math.max(deadlineNanos, heldSinceNanos + HOLD_DRAIN_TIMEOUTS * state.options.drainTimeoutNanos());
             holdUntilNanos = deadlineNanos;
         }
         Configuration next = state.successor(
