@@ -137,6 +137,12 @@ final class Bookings {
         disturbed(time);
     }
 
+    /** Notes that the leader may answer commands in this time from now on, although it is already replaced. */
+    void expose(Duration from, Duration to) {
+        long now = bank.simulator.nowNanos();
+        exposures.add(new Exposure(now + from.toNanos(), now + to.toNanos()));
+    }
+
     /** Notes that records may be late during this time. */
     void disturbed(Duration time) {
         disturbedNanos = Math.max(disturbedNanos, bank.simulator.nowNanos() + time.toNanos());

@@ -41,8 +41,16 @@ import java.util.function.BooleanSupplier;
  */
 final class ServiceLife {
     private static final long MAX_OUTAGE_NANOS = Duration.ofSeconds(3).toNanos();
+
+    /** With equal rules, a start waits at most for the short lease, and for the colour. */
+    private static final long MAX_START_NANOS = Duration.ofSeconds(15).toNanos();
+
     private static final int EVENTS = 8;
 
+    /** They outlast a compaction of the table, which shares a connection with the writes for a few seconds. */
+    private static final int WRITES_IN_TURN = 121;
+
+    private static final Duration FAILURE_TIMEOUT = Duration.ofMillis(500);
     private static final Duration NEAR_STORE = Duration.ofMillis(1);
     private static final Duration FAR_STORE = Duration.ofMillis(30);
 
@@ -58,7 +66,11 @@ final class ServiceLife {
     private static final int BULKY_BYTES = 1_000_000;
 
     /** A build with its settings. Those with the same version differ only in a setting. */
-    private record Release(String version, int limit) {}
+    private record Release(String version, int limit) {
+        boolean differsOnlyInSettingsFrom(Release other) {
+            return version.equals(other.version) && limit != other.limit;
+        }
+    }
 
     private static final Release USUAL = new Release("1", MEDIUM);
     private static final Release STRICT = new Release("2", SMALL);
@@ -117,6 +129,8 @@ final class ServiceLife {
 
     /** Outages count from this time. */
     private long ableNanos;
+
+    private long readyNanos;
 
     private ServiceLife(Bank bank, long seed, Store store) {
         this.bank = bank;
@@ -254,7 +268,7 @@ final class ServiceLife {
         slots.forEach(this::settle);
         Duration time = Duration.ofMillis(100 + random.nextInt(1400));
         bank.transcript.note("pause " + slot.name + " for " + time);
-        if (slot.leads()) {
+        if (slot.leads() && time.compareTo(FAILURE_TIMEOUT.minusMillis(100)) > 0) { // its last heartbeat was earlier
             bookings.leaderFails(time);
         }
         bookings.disturbed(time);
@@ -300,8 +314,8 @@ final class ServiceLife {
             bank.stallStore(time);
             bookings.storeNanos = time.toNanos();
         }
-        if (releases == SETTINGS) {
-            bookings.leaderFails(time.plusSeconds(1));
+        if (slots.stream().anyMatch(slot -> slot.release.differsOnlyInSettingsFrom(leader.release))) {
+            bookings.expose(FAILURE_TIMEOUT, time.plusSeconds(1));
         }
         bookings.disturbed(time);
         ableNanos = now() + time.toNanos();
@@ -340,7 +354,7 @@ final class ServiceLife {
         pass(1000);
         long pauseNanos = 100_000 + random.nextLong(storeTime.toNanos() / 2);
         List<Long> times = new ArrayList<>();
-        while (times.size() < 15 && leader.isReady() && leader.leads()) {
+        while (times.size() < WRITES_IN_TURN && leader.isReady() && leader.leads()) {
             Booking booking = bookings.submit(leader.pod, SMALL, 5);
             while (booking.isPending) {
                 bank.simulator.sleep(Duration.ofNanos(pauseNanos));
@@ -348,8 +362,8 @@ final class ServiceLife {
             times.add(booking.toldNanos - booking.submittedNanos);
         }
         Collections.sort(times);
-        if (times.size() == 15) {
-            assertThat(Duration.ofNanos(times.get(7)))
+        if (times.size() == WRITES_IN_TURN) {
+            assertThat(Duration.ofNanos(times.get(WRITES_IN_TURN / 2)))
                     .as("the median of a write, with pauses of up to " + pauseNanos + " ns")
                     .isLessThan(storeTime.plus(COMMIT));
         }
@@ -480,6 +494,12 @@ final class ServiceLife {
             if (ready.stream().allMatch(this::mayStop)) {
                 ableNanos = Math.max(ableNanos, now());
             }
+            if (releases != EQUAL || !ready.isEmpty() || slots.stream().noneMatch(Slot::runs)) {
+                readyNanos = now();
+            }
+            assertThat(now() - readyNanos)
+                    .as("the time without a ready instance")
+                    .isLessThan(MAX_START_NANOS);
             for (Booking booking : bookings.pending()) {
                 if (ready.stream().anyMatch(slot -> slot.pod == booking.pod && !mayStop(slot))) {
                     assertThat(now() - Math.max(ableNanos, booking.submittedNanos))
