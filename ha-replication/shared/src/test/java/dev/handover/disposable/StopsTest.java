@@ -265,6 +265,19 @@ class StopsTest {
         assertThat(three.get(2).status(STATE).role()).isEqualTo(Role.LEADER);
     }
 
+    @Test
+    void shouldNotReopenTheGroupsThatALeaderHasClosed() {
+        pods.settings = builder -> builder.writeThrough(true);
+        List<Pod> two = pods.start(2);
+        Pod stopping = two.get(1);
+        write(stopping.call(() -> stopping.node.prepareClose(ofSeconds(5))), two.get(0));
+        two.get(0).stop();
+        pods.pass(12);
+        stopping.process.kill();
+
+        assertNothingIsLost(pods.awaitServing(pods.begin(), ofSeconds(1)), "the leader has closed the groups");
+    }
+
     private void write(CompletableFuture<?> after, Pod pod) {
         pods.simulator.world().join(after);
         acknowledged.add(pod.call(() -> pod.shared.counter("documents").add(1)));

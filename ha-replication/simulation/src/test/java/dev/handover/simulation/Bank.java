@@ -87,6 +87,7 @@ final class Bank implements AutoCloseable {
         private final boolean order = random.nextBoolean();
         private final long noise = random.nextLong();
         long blocksNanos;
+        int leaderships;
         long total;
         BitSet booked = new BitSet();
         private boolean isLimited;
@@ -125,6 +126,11 @@ final class Bank implements AutoCloseable {
                 answer[order ? 0 : 1] = 1;
             }
             return answer;
+        }
+
+        @Override
+        public void onLeader(long epoch) {
+            leaderships++;
         }
 
         @Override

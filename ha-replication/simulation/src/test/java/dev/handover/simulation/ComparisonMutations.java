@@ -27,7 +27,7 @@ final class ComparisonMutations {
             of("o8-start-is-not-archived", "Repair", "source.startingSnapshot()", "0"),
             of("o8-start-is-not-passed-on", "SnapshotTaker", "askers.isEmpty() ? neededIndex : position.index()", "0"),
             life("o1-record-has-its-own-commit", "RecordFlow", "(expectsBatch || gathers)", "false"),
-            life("r18-stopping-member-only-objects", "FailoverCandidate", "return !state.stopping", "return false"),
+            life("r18-stopping-member-only-objects", "FailoverCandidate", "return isNeeded", "return false"),
             of("o1-mark-is-not-kept", "GroupApplier", "SessionsCodec.markOf(restored)", "0"),
             of("o3-replay-ends-at-the-snapshot", "SnapshotRestorer", "ahead.readIndex() < last", "false"),
             of("o6-snapshot-before-the-check", COMPARISON, "outcomes.checkedIndex() >= index", "true"),

@@ -119,6 +119,20 @@ class RolloutCostTest {
         bank.await("the heir leads", () -> heir.log.status().role() == Role.LEADER);
     }
 
+    @Test
+    void shouldNotCallOnLeaderOnAStoppingInstanceThatTakesOver() {
+        bank.settings = builder -> builder.writeThrough(true);
+        Pod leader = bank.start("a", "1").ready();
+        Pod stopping = bank.start("c", "1").ready();
+        stopping.beginStop(ofSeconds(30));
+        bank.simulator.sleep(ofSeconds(1));
+        leader.process.kill();
+        bank.await("the stopping instance leads", () -> stopping.log.status().role() == Role.LEADER);
+        stopping.trickle(1);
+
+        assertThat(stopping.account.leaderships).isZero();
+    }
+
     // ---- snapshots
 
     @Test
@@ -153,10 +167,10 @@ class RolloutCostTest {
     }
 
     @Test
-    void shouldCloseTheGroupBeforeAnOptionalUpload() {
+    void shouldCloseTheGroupDuringALongOptionalUpload() {
         Pod next = asTheOnlyInstanceOfAStricterBuild();
         next.beginStop(Duration.ZERO);
-        bank.simulator.sleep(ofSeconds(5));
+        bank.simulator.sleep(ofSeconds(6));
         assertThat(next.process.isAlive()).as("the stop waits for the upload").isTrue();
         next.process.kill();
         bank.database.bandwidth(Long.MAX_VALUE);
@@ -165,6 +179,31 @@ class RolloutCostTest {
         bank.start("c", "1", HUGE_STATE).ready().hasEverything();
 
         assertThat(Duration.ofNanos(bank.simulator.nowNanos() - begunNanos)).isLessThan(ofSeconds(1));
+    }
+
+    @Test
+    void shouldEndAShortUploadBeforeTheNextInstanceContinues() {
+        Pod next = asTheOnlyInstanceOfAStricterBuild();
+        bank.database.bandwidth(Bank.HUGE_BYTES / 3);
+        next.beginStop(Duration.ZERO);
+        bank.simulator.sleep(ofMillis(200));
+
+        bank.start("c", "2", HUGE_STATE, LIMIT).ready().hasEverything();
+    }
+
+    /** The group is idle, so the leader's periodic snapshot already has the requested index. */
+    @Test
+    void shouldPassARequestedSnapshotOnToAStricterSetting() {
+        Pod lax = besideAnArchivedSnapshot();
+        bank.simulator.sleep(ofSeconds(6));
+        assertThat(lax.log.status().snapshots().index())
+                .isEqualTo(lax.log.status().appliedIndex());
+        lax.snapshot();
+        bank.database.bandwidth(Bank.HUGE_BYTES / 25);
+        Pod strict = bank.start("b", "1", HUGE_STATE, LIMIT).ready();
+        lax.stop();
+
+        strict.restart("1", HUGE_STATE, LIMIT).ready().hasEverything();
     }
 
     /** Returns a leader whose periodic snapshot is newer than that of the table, and includes a large amount. */

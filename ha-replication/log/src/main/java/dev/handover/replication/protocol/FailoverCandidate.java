@@ -1,7 +1,6 @@
 package dev.handover.replication.protocol;
 
 import dev.handover.Configuration;
-import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.Role;
 import dev.handover.coordination.VersionedConfiguration;
@@ -17,6 +16,8 @@ final class FailoverCandidate {
     private final ConfigurationAgent agent;
     private final FollowerRole following;
     private long nextProposalNanos;
+    /** The last epoch whose leader has ended in order. */
+    private long stoppedEpoch;
     /** The beginning of a failover was reported, and its end was not. */
     private boolean suspicionTold;
 
@@ -24,6 +25,13 @@ final class FailoverCandidate {
         this.state = state;
         this.agent = agent;
         this.following = following;
+    }
+
+    /** The leader has ended in order. */
+    void leaderStops(ReplicaId leader) {
+        stoppedEpoch = state.highestEpoch;
+        following.leaderGone();
+        suspectLeader(leader + " stops");
     }
 
     void suspectLeader(String why) {
@@ -93,13 +101,14 @@ final class FailoverCandidate {
         if (!state.isStopping() || configuration == null) {
             return !state.isStopping();
         }
-        NodeId leader = configuration.leader().node();
-        long others =
-                state.connected.stream().filter(node -> !node.equals(leader)).count();
-        return !state.stopping
+        boolean seesNewcomer = state.connected.stream().anyMatch(node -> configuration.inSync().stream()
+                .noneMatch(member -> member.node().equals(node)));
+        // Without a newcomer, it would only reopen a group that its leader has closed, or that it cannot close again.
+        boolean isNeeded = seesNewcomer || stoppedEpoch != state.highestEpoch && configuration.minInSync() == 1;
+        return isNeeded
+                && !state.stopping
                 && state.storeLease.isRequired()
-                && state.applier.obstacle != Event.Obstacle.WRONG_STATE
-                && others + 1 >= configuration.minInSync(); // otherwise, it could neither serve nor close the group
+                && state.applier.obstacle != Event.Obstacle.WRONG_STATE;
     }
 
     private void propose(VersionedConfiguration known, List<ReplicaId> inSync, String reason) {
@@ -124,11 +133,19 @@ final class FailoverCandidate {
         if (state.withoutStore.contains(leader.node())
                 && configuration.epoch() == state.highestEpoch
                 && configuration.isInSync(state.self)
-                && !lacksPartner(configuration)) {
+                && !lacksPartner(configuration)
+                && !(state.isStopping() && reachesMemberWithStore(configuration))) {
             state.effects.add(new Effect.TakeOver(
                     TakeOverStep.SUSPECTED, state.highestEpoch, leader + " cannot use the configuration store"));
             propose(known, configuration.inSync(), "take-over from " + leader + ", which has lost the store");
         }
+    }
+
+    private boolean reachesMemberWithStore(Configuration configuration) {
+        return configuration.inSync().stream()
+                .anyMatch(member -> !member.equals(state.self)
+                        && !state.withoutStore.contains(member.node())
+                        && state.contact.reaches(member));
     }
 
     /**

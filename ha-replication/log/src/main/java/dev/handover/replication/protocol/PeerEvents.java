@@ -333,8 +333,7 @@ final class PeerEvents {
         if (leadership != null) {
             leadership.goodbye(from);
         } else if (goodbye.epoch() == state.highestEpoch && roles.isLeader(from.node())) {
-            following.leaderGone();
-            failover.suspectLeader(from + " stops");
+            failover.leaderStops(from);
         }
     }
 }

@@ -192,7 +192,7 @@ public final class EffectExecutor {
         }
         board.indexes(core.lastIndex(), core.commitIndex());
         Standing before = news.show(changed);
-        term.changed(changed.role(), changed.epoch());
+        term.changed(changed.role(), changed.epoch(), shutdown.leaderWork().onlyHandsOver());
         requests.leaderIs(changed.leader());
         news.publishChanges(before, changed);
         replica.touch();

@@ -1,6 +1,7 @@
 package dev.handover.replication.internal.replica;
 
 import dev.handover.Role;
+import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.internal.context.NodeContext;
 import dev.handover.replication.internal.requests.Requests;
 import dev.handover.replication.internal.state.GroupApplier;
@@ -31,7 +32,8 @@ final class LeaderTerm {
         return serves;
     }
 
-    void changed(Role role, long epoch) {
+    /** @param onlyHandsOver whether the leadership is hidden from the application, and so from its state machine */
+    void changed(Role role, long epoch, boolean onlyHandsOver) {
         if (!role.leads() || (role == Role.RECONCILING && serves)) {
             if (leadsSinceEpoch != 0) {
                 requests.lost();
@@ -48,7 +50,9 @@ final class LeaderTerm {
         }
         if (role == Role.LEADER && !serves) {
             serves = true;
-            node.applier().run(new GroupApplier.Task(applied, null, null, leadsSinceEpoch));
+            if (!onlyHandsOver || applied.stateMachine().unwrap() instanceof HostedStateMachine) {
+                node.applier().run(new GroupApplier.Task(applied, null, null, leadsSinceEpoch));
+            }
         }
     }
 }

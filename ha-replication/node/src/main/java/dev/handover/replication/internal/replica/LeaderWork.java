@@ -58,8 +58,12 @@ public final class LeaderWork {
     }
 
     /** Hides a leadership that has begun during a stop, so that the application begins no work in it. */
-    void setOnlyHandsOver(boolean value) {
-        onlyHandsOver = value;
+    void onlyHandOver() {
+        onlyHandsOver = true;
+    }
+
+    boolean onlyHandsOver() {
+        return onlyHandsOver;
     }
 
     public void setContactAge(LongSupplier nanos) {

@@ -582,8 +582,8 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
                 }
                 steps.announceCommit();
                 if (steps.hasEffects()) {
-                    if (stopping.isUnderWay()) {
-                        shutdown.leaderWork().setOnlyHandsOver(stopping.hasTakenOver());
+                    if (stopping.hasTakenOver()) {
+                        shutdown.leaderWork().onlyHandOver();
                     }
                     execute(steps.takeEffects());
                 }

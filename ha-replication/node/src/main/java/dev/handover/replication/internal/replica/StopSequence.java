@@ -92,9 +92,9 @@ public final class StopSequence {
         deadlineNanos = replica.environment().nanoTime() + drainNanos;
     }
 
-    /** Returns whether this replica has begun to lead after its stop began. Call it before each change of a stop is published. */
+    /** Returns whether this replica has begun to lead during its stop. Call it before each change is published. */
     boolean hasTakenOver() {
-        hasFollowed |= !core.role().leads();
+        hasFollowed |= prepared && !core.role().leads();
         return hasFollowed && core.role().leads();
     }
 
