@@ -109,6 +109,7 @@ class RecipesIT {
     @ParameterizedTest
     @CsvSource({
         "Election, operations/zookeeper.md",
+        "ElectionWithoutNode, operations/zookeeper.md",
         "NightlyJob, guides/jobs.md",
         "TicketCounter, guides/state-machines.md",
         "PageViews, guides/partitions.md",
@@ -134,6 +135,27 @@ class RecipesIT {
         run.terminate();
         Await.until("all processes end", LONG, () -> processes.stream().noneMatch(ProcessHandle::isAlive));
         assertThat(run.output()).doesNotContain("Killed");
+    }
+
+    @Test
+    @Tag(Tier.EXTENDED)
+    void shouldElectWithoutANodeAfterAKillAndAtOnceAfterAStop() throws IOException {
+        start("ElectionWithoutNode");
+        String first = next(".: working with token \\d+");
+
+        signal("KILL", first.substring(0, 1));
+
+        String second = next("[^" + first.charAt(0) + "]: working with token \\d+");
+        assertThat(Long.valueOf(lastWord(second))).isGreaterThan(Long.valueOf(lastWord(first)));
+        long stoppedNanos = System.nanoTime();
+
+        signal("TERM", second.substring(0, 1));
+
+        String third = next("[^" + first.charAt(0) + second.charAt(0) + "]: working with token \\d+");
+        assertThat(Long.valueOf(lastWord(third))).isGreaterThan(Long.valueOf(lastWord(second)));
+        assertThat(Duration.ofNanos(System.nanoTime() - stoppedNanos))
+                .as("the wait, which is shorter than any expiry of the session")
+                .isLessThan(Duration.ofSeconds(6));
     }
 
     @Test
