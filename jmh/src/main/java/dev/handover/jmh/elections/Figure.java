@@ -11,7 +11,7 @@ enum Figure {
     ZOOKEEPER_STOP("job on ZooKeeper, graceful shutdown", 49),
     ZOOKEEPER_KILL("job on ZooKeeper, kill", 44),
     ZOOKEEPER_SILENCE("job on ZooKeeper, silent host", 9_500),
-    ELECTION_KILL("LeaderElection with fast failover, kill", 16),
+    ELECTION_KILL("LeaderElection with fast failover, kill", 41),
     WRITE_GAP("gap between writes, leader killed", 165),
     WAY_BACK("previous version live, after the order to go back", 56),
     LONE_RESTART("next instance serves, the only one killed", 4_800),
