@@ -27,7 +27,7 @@ class LossesTest {
         SOME_KILLED("one or two of three in-sync instances die, even the leader | nothing", KilledMembers::new),
         ALL_STOPPED("all instances shut down gracefully | nothing", Scaling::new),
         LAST_KILLED("the last of several | nothing", LoneInstance::new),
-        ALL_KILLED("within the same moment | about 2 s of writes", KilledMembers::new),
+        ALL_KILLED("of each other | about 2 s of writes", KilledMembers::new),
         ARCHIVE_AWAY("archive table is away | up to 30 s", StuckArchive::new),
         CUT_OFF("and new ones have it | up to 30 s", CutOffInstances::new),
         DISK_LOST("even with its disk | nothing", BadDisk::new),

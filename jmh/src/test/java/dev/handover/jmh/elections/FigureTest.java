@@ -44,7 +44,7 @@ class FigureTest {
         "WRITE_GAP, README.md, as the median of the kills | TIME",
         "WAY_BACK, docs/operations/performance.md, the previous version is live again | TIME",
         "LONE_RESTART, docs/operations/performance.md, s start | TIME",
-        "LOST_WRITES, docs/operations/losses.md, within the same moment | about TIME of writes"
+        "LOST_WRITES, docs/operations/losses.md, of each other | about TIME of writes"
     })
     void shouldHaveTheValueOfTheManual(Figure figure, String page, String text) throws IOException {
         String time = figure.manualMillis < 1000
