@@ -516,6 +516,9 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      * listener, or a stage of a future) it begins the closing and returns.
      *
      * <p>Before those times, the run of a scheduled job has the {@link Builder#jobGracePeriod}, by default 20 s.
+     *
+     * <p>This is the usual way to end a node. Call {@link #prepareClose} before it if a server must finish its requests
+     * in between. To keep the node running while others lead, call {@link #drain()} instead.
      */
     @Override
     public void close() {
