@@ -92,7 +92,7 @@ class DocumentationLinksTest {
     @Test
     void shouldLeadOnFromThePagesOfEarlierReleases() {
         for (String name : EARLIER_PAGES.split("\\s+", -1)) {
-            assertThat(ROOT.resolve("docs/README.md")).content().contains("| `docs/" + name + ".md` | [");
+            assertThat(ROOT.resolve("docs/previews.md")).content().contains("| `docs/" + name + ".md` | [");
         }
     }
 
