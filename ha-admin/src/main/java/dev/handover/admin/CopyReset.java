@@ -5,6 +5,7 @@ import dev.handover.NodeId;
 import dev.handover.coordination.Member;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.database.internal.DatabaseOrigin;
+import dev.handover.replication.database.internal.DatabaseRegisters;
 import dev.handover.replication.database.internal.SharedTable;
 import dev.handover.replication.recovery.GroupRemoval;
 import dev.handover.replication.recovery.RecoveryRefusedException;
@@ -70,7 +71,7 @@ final class CopyReset {
                 && Store.answer(store.records().names(), store).isEmpty()) {
             throw new RefusedException("the database has no cluster '" + cluster + "'; check --cluster" + UNCHANGED);
         }
-        if (!Store.answer(new DatabaseOrigin(store.registers()).isCopy(), store) && !arguments.has(CLONE)) {
+        if (!Store.answer(new DatabaseOrigin(DatabaseRegisters.of(store)).isCopy(), store) && !arguments.has(CLONE)) {
             checkNothingRuns(store);
             throw new RefusedException("nothing shows that this database is a copy, so it may be the original of"
                     + " cluster '" + cluster + "'. A clone, a branch, a copy with the original's name, one that has"
@@ -95,7 +96,7 @@ final class CopyReset {
 
     /** A fresh copy still lists the original's nodes, but they do not renew their rows there. */
     private void checkNothingRuns(DatabaseStore store) throws IOException, RefusedException {
-        SharedTable table = store.registers().members().sharedTable();
+        SharedTable table = DatabaseRegisters.of(store).members().sharedTable();
         Map<NodeId, CompletableFuture<Boolean>> renewals = new LinkedHashMap<>();
         for (Member member : Nodes.announced(store)) {
             renewals.put(member.node(), table.awaitWritten(member.node()));

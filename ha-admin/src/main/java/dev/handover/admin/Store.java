@@ -10,6 +10,7 @@ import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.election.zookeeper.ZooKeeperAccess;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.election.zookeeper.ZooKeeperTls;
+import dev.handover.election.zookeeper.internal.ZooKeeperInternals;
 import dev.handover.internal.Environment;
 import dev.handover.io.IoErrors;
 import dev.handover.replication.admin.VoterClient;
@@ -120,7 +121,7 @@ final class Store {
 
     /** Adds the options of the only cluster, unless the default one exists. Returns whether that needs another path. */
     private static boolean choosesOther(ZooKeeperConfigurationStore store, Arguments arguments) throws IOException {
-        SortedMap<String, String> clusters = answer(store.clusters(), store);
+        SortedMap<String, String> clusters = answer(ZooKeeperInternals.of(store).clusters(), store);
         boolean chooses = !arguments.has(CLUSTER) && !clusters.isEmpty() && !clusters.containsKey(DEFAULT_CLUSTER);
         if (chooses && clusters.size() > 1) {
             throw new IllegalArgumentException("--cluster is missing: choose one of " + clusters.keySet());
@@ -139,7 +140,8 @@ final class Store {
         if (!(store instanceof ZooKeeperConfigurationStore zooKeeper)) {
             return "";
         }
-        Set<String> all = answer(zooKeeper.clusters(), store).keySet();
+        Set<String> all =
+                answer(ZooKeeperInternals.of(zooKeeper).clusters(), store).keySet();
         return all.isEmpty()
                 ? ". This ZooKeeper has no cluster; check the chroot"
                 : ". Its clusters are " + all + "; choose one with " + CLUSTER;
@@ -175,7 +177,7 @@ final class Store {
             return store;
         }
         try {
-            if (!answer(client.adoptAccessList(), store) && mayBeNew) {
+            if (!answer(ZooKeeperInternals.of(client).adoptAccessList(), store) && mayBeNew) {
                 arguments.warn("ZooKeeper does not show the access list of this cluster. New znodes belong to this"
                         + " command's login, or are open to every client if it has none. If the nodes use another"
                         + " list, give it with --zookeeper-acl.");

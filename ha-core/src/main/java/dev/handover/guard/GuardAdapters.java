@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the adapter of a framework needs from a guard beyond its public methods.
  *
- * <p>Internal: no release promises this class.
+ * <p>For the modules of Handover.
  *
  * @hidden
  */

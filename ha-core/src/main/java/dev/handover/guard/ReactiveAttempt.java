@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * One subscription to a publisher, which begins when the guard's time limit is already running. It completes with the
  * single value, or with null. The guard cancels it to end the subscription.
  *
- * <p>Internal: no release promises this class.
+ * <p>For the modules of Handover.
  *
  * @hidden
  */

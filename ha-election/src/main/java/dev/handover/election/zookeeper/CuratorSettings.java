@@ -20,7 +20,7 @@ import org.slf4j.Logger;
  * Reads the settings of an application's Curator client. Handover opens a session of its own with them, because it
  * ends its session to withdraw a node, and replaces one that is stuck.
  *
- * <p>Internal: no release promises this class.
+ * <p>For the modules of Handover.
  *
  * @hidden
  */

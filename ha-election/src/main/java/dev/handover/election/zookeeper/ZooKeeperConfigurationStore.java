@@ -13,6 +13,7 @@ import dev.handover.coordination.Reachability;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.StoreRefusedException;
 import dev.handover.coordination.VersionedConfiguration;
+import dev.handover.election.zookeeper.internal.ZooKeeperInternals;
 import dev.handover.logging.Loggers;
 import dev.handover.logging.internal.Libraries;
 import java.io.IOException;
@@ -58,7 +59,7 @@ import org.slf4j.Logger;
  * called, on threads of the store. A callback that blocks, throws or is interrupted delays only the next calls of its
  * own listener, unless sixteen callbacks block at the same time.
  */
-public final class ZooKeeperConfigurationStore implements ConfigurationStore, Expiring {
+public final class ZooKeeperConfigurationStore implements ConfigurationStore, Expiring, ZooKeeperInternals {
     private static final Logger LOG = Loggers.of(ZooKeeperConfigurationStore.class);
     private static final long READ_AFTER_MILLIS = 30;
 
@@ -370,11 +371,14 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
     }
 
     /**
-     * Internal: claims the cluster for the namespace of the Curator client. Returns the refusal if it belongs to
-     * another one, and otherwise an empty text. No release promises this method.
+     * Claims the cluster for the namespace of the Curator client. Returns the refusal if it belongs to another one, and
+     * otherwise an empty text.
      *
+     * @deprecated Not meant for applications. The store does this when a group is joined.
      * @hidden
      */
+    @Deprecated
+    @Override
     public CompletableFuture<String> claimNamespace() {
         return namespace == null ? CompletableFuture.completedFuture("") : namespace.make(records);
     }
@@ -397,21 +401,26 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
     }
 
     /**
-     * Internal: returns the clusters in this ZooKeeper, each with the name that its nodes have for it. No release
-     * promises this method.
+     * Returns the clusters in this ZooKeeper, each with the name that its nodes have for it.
      *
+     * @deprecated Not meant for applications. Use {@code ha-admin}, which lists the clusters.
      * @hidden
      */
+    @Deprecated
+    @Override
     public CompletableFuture<SortedMap<String, String>> clusters() {
         return theirs(new ClusterSearch(session, ConnectStrings.chroot(connectString)).find());
     }
 
     /**
-     * Internal: gives new znodes the access list of the cluster's groups, and returns whether that is known. If not,
-     * they belong to this client's login, if it has one. No release promises this method.
+     * Gives new znodes the access list of the cluster's groups, and returns whether that is known. If not, they belong
+     * to this client's login, if it has one.
      *
+     * @deprecated Not meant for applications. Use {@link Builder#access}.
      * @hidden
      */
+    @Deprecated
+    @Override
     public CompletableFuture<Boolean> adoptAccessList() {
         return theirs(session.adoptAcl(paths.groups()));
     }
@@ -437,7 +446,7 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
     }
 
     /** Options of a store. Each has a default. */
-    public static final class Builder {
+    public static final class Builder implements ZooKeeperInternals.Settings {
         private static final Duration SHORTEST = Duration.ofMillis(100);
         private static final Duration LONGEST = Duration.ofHours(1);
 
@@ -473,21 +482,26 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
         }
 
         /**
-         * Internal: sets the cluster to the application's name, which the user has not chosen for it. No release
-         * promises this method.
+         * Sets the cluster to the application's name, which the user has not chosen for it.
          *
+         * @deprecated Not meant for applications. Use {@link #cluster}.
          * @hidden
          */
+        @Deprecated
+        @Override
         public Builder clusterOfApplication(String name) {
             isNamedByApplication = true;
             return cluster(name);
         }
 
         /**
-         * Internal: sets the namespace of the client whose settings were copied. No release promises this method.
+         * Sets the namespace of the client whose settings were copied.
          *
+         * @deprecated Not meant for applications. Pass the Curator client instead.
          * @hidden
          */
+        @Deprecated
+        @Override
         public Builder clientNamespace(String value) {
             namespace = value;
             return this;

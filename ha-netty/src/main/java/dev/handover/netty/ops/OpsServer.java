@@ -8,6 +8,7 @@ import dev.handover.netty.port.AcceptGuard;
 import dev.handover.netty.port.NettyVersion;
 import dev.handover.ops.OpsAccess;
 import dev.handover.ops.OpsModel;
+import dev.handover.replication.internal.node.NodeInternals;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -117,7 +118,8 @@ public final class OpsServer implements Expiring, AutoCloseable {
                 loop.one().execute(events::send);
             }
         });
-        withNode = options.model.closeWithNode(this);
+        NodeInternals.PartOwner owner = options.model;
+        withNode = owner.closeWithNode(this);
     }
 
     private void closeAccess() {

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Internal: a state in the archive, which a running replica of a disposable group can take. No release promises this
- * class. Blocks; not thread-safe.
+ * A state in the archive, which a running replica of a disposable group can take. For the modules of Handover. Blocks;
+ * not thread-safe.
  *
  * @hidden
  */

@@ -11,6 +11,7 @@ import dev.handover.leadership.LeaderTaskRunner;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.logging.Loggers;
+import dev.handover.replication.internal.node.LeadershipInternals;
 import dev.handover.replication.internal.replica.LeaderWork;
 import dev.handover.replication.internal.runs.ElectionRuns;
 import dev.handover.replication.internal.runs.Move.Calls;
@@ -59,7 +60,7 @@ import org.slf4j.Logger;
  * <p>Methods may be called from any thread. Closing a registration, the log or the node ends the registration's
  * threads; closing twice has no effect.
  */
-public final class GroupLeadership implements LeadershipSource, Environment.Holder {
+public final class GroupLeadership implements LeadershipSource, LeadershipInternals, Environment.Holder {
     private static final Logger LOG = Loggers.of(GroupLeadership.class);
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(1);
 
@@ -108,50 +109,62 @@ public final class GroupLeadership implements LeadershipSource, Environment.Hold
     }
 
     /**
-     * Internal: lets the next leader wait for work that is no leader task, for at most the {@link #patience}. Check the
-     * leadership afterwards. No release promises this method.
+     * Lets the next leader wait for work that is no leader task, for at most the {@link #patience}. Check the
+     * leadership afterwards.
      *
      * @return to be closed when the work has ended
+     * @deprecated Not meant for applications. Use {@link #runWhileLeading}.
      * @hidden
      */
+    @Deprecated
+    @Override
     public Registration beginWork() {
         return resolved().work.runs().begin(() -> {});
     }
 
     /**
-     * Internal: returns a check whether work that has begun by now still runs. No release promises this method.
+     * Returns a check whether work that has begun by now still runs.
      *
+     * @deprecated Not meant for applications. Use {@link #runWhileLeading}.
      * @hidden
      */
+    @Deprecated
     public BooleanSupplier presentWork() {
         var present = resolved().work.runs().present(Calls.ALL);
         return () -> present.stream().anyMatch(run -> !run.ended().isDone());
     }
 
     /**
-     * Internal: returns whether blue-green keeps the group's work from this node. No release promises this method.
+     * Returns whether blue-green keeps the group's work from this node.
      *
+     * @deprecated Not meant for applications. Use {@link #current}.
      * @hidden
      */
+    @Deprecated
+    @Override
     public boolean isHeldBack() {
         return resolved().work.whyHeldBack() != null;
     }
 
     /**
-     * Internal: returns the log of the group. No release promises this method.
+     * Returns the log of the group.
      *
+     * @deprecated Not meant for applications. Use {@link HaNode#log}.
      * @hidden
      */
+    @Deprecated
+    @Override
     public ReplicatedLog log() {
         return log;
     }
 
     /**
-     * Internal: lets a {@link LeaderTaskRunner} use the clocks and threads of the node. No release promises this
-     * method.
+     * Lets a {@link LeaderTaskRunner} use the clocks and threads of the node.
      *
+     * @deprecated Not meant for applications. It needs no replacement.
      * @hidden
      */
+    @Deprecated
     @Override
     public Environment environment() {
         return environment;

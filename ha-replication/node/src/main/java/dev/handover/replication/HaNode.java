@@ -296,36 +296,36 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
     }
 
     /**
-     * Internal: lets this node lead the group only while no other one can, because it would not run the group's jobs.
-     * No release promises this method.
+     * Lets this node lead the group only while no other one can, because it would not run the group's jobs.
      *
+     * @deprecated Not meant for applications. Use {@link #drain} to keep leaderships from a node.
      * @hidden
      */
+    @Deprecated
     public void decline(GroupId group) {
-        runtime.membership().decline(group);
+        NodeInternals.of(this).decline(group);
     }
 
     /**
-     * Internal: declines a group whose replica has stopped, until it is joined again. No release promises this method.
+     * Declines a group whose replica has stopped, until it is joined again.
      *
+     * @deprecated Not meant for applications. Use {@link #drain} to keep leaderships from a node.
      * @hidden
      */
+    @Deprecated
     public void declineStopped(GroupId group) {
-        runtime.membership().declineStopped(group);
+        NodeInternals.of(this).declineStopped(group);
     }
 
     /**
-     * Internal: closes the logs of these groups together, which is quicker than one after another. No release promises
-     * this method.
+     * Closes the logs of these groups together, which is quicker than one after another.
      *
+     * @deprecated Not meant for applications. Use {@link ReplicatedLog#close}.
      * @hidden
      */
+    @Deprecated
     public void leave(List<GroupId> groups) {
-        runtime.shutdown()
-                .leave(groups.stream()
-                        .map(runtime::replica)
-                        .filter(Objects::nonNull)
-                        .toList());
+        NodeInternals.of(this).leave(groups);
     }
 
     /** Returns the records of the configuration store, over this node's connection. */

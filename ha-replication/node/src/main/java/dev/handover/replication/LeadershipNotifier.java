@@ -67,7 +67,7 @@ final class LeadershipNotifier implements Registration {
         this.leadership = leadership;
         this.log = log;
         this.listener = listener;
-        environment = leadership.environment();
+        environment = Environment.ofHolder(leadership);
         pledgedUntilNanos = environment.nanoTime();
         thread = environment.newLoop("handover-" + log.group() + "-leadership", this::turn);
     }

@@ -62,7 +62,7 @@ import org.slf4j.Logger;
  * <p>Any thread may call the methods, and none blocks. A daemon thread, {@code <node>-ops}, takes a sample once a
  * second and calls listeners. Commands are not slowed down. The model can be closed before or after the node.
  */
-public final class OpsModel implements AutoCloseable {
+public final class OpsModel implements AutoCloseable, NodeInternals.PartOwner {
     /** Number of lines that the timeline keeps. */
     public static final int MAX_EVENTS = 200;
 
@@ -404,10 +404,13 @@ public final class OpsModel implements AutoCloseable {
     }
 
     /**
-     * Internal: has the node close something that uses this model. No release promises this method.
+     * Has the node close something that uses this model.
      *
+     * @deprecated Not meant for applications. Close the part before the node.
      * @hidden
      */
+    @Deprecated
+    @Override
     public Registration closeWithNode(AutoCloseable part) {
         return NodeInternals.of(node).closeWithNode(part);
     }

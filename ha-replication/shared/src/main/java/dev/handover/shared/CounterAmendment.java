@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Internal: sets a counter in a restored shared state. No release promises this class. Not thread-safe.
+ * Sets a counter in a restored shared state. For the modules of Handover. Not thread-safe.
  *
  * @hidden
  */

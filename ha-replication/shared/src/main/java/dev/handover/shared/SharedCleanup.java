@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Internal: removes HTTP sessions, cache entries and held locks from a restored shared state. Each may have ended in
- * the changes that are lost. It keeps no values in memory, and has no commands for other state machines. No release
- * promises this class.
+ * Removes HTTP sessions, cache entries and held locks from a restored shared state. Each may have ended in the changes
+ * that are lost. It keeps no values in memory, and has no commands for other state machines. For the modules of
+ * Handover.
  *
  * @hidden
  */

@@ -7,6 +7,7 @@ import dev.handover.leadership.LeadershipSource;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.internal.node.LeadershipInternals;
 import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.spring.internal.lifecycle.HandoverLifecycle;
 import dev.handover.spring.internal.lifecycle.ManagedLog;
@@ -56,7 +57,12 @@ final class LeadershipPublisher implements ApplicationListener<HandoverLifecycle
         AtomicLong led = new AtomicLong();
         Runnable publish = () -> {
             synchronized (changes) {
-                changes.now(led.get() == 0 || log.leadership().isHeldBack() ? 0 : led.get());
+                changes.now(
+                        led.get() == 0
+                                        || LeadershipInternals.of(log.leadership())
+                                                .isHeldBack()
+                                ? 0
+                                : led.get());
             }
         };
         context.getBeanProvider(HaNode.class)

@@ -2,6 +2,7 @@ package dev.handover.brokers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.mockStatic;
 import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 
@@ -11,6 +12,7 @@ import dev.handover.GroupId;
 import dev.handover.NotLeaderException;
 import dev.handover.Tier;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.spring.LeaderOnly;
 import dev.handover.spring.internal.fields.SpringField;
 import dev.handover.spring.internal.lifecycle.NodeElections;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.MockedStatic;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
@@ -174,14 +177,18 @@ class JmsTest extends BrokerContract {
     @ValueSource(booleans = {false, true})
     void shouldLeaveTheLeadershipToInstancesThatStartTheListener(boolean starts) {
         HaNode node = mock(HaNode.class);
-        a.plain(broker, queue)
-                .withBean(HaNode.class, () -> node)
-                .withUserConfiguration(Single.class)
-                .withPropertyValues("spring.jms.listener.auto-startup=" + starts)
-                .run(context -> {
-                    assertThat(context).hasNotFailed();
-                    verify(node, times(starts ? 0 : 1)).decline(GroupId.of("payments"));
-                });
+        NodeInternals internals = mock(NodeInternals.class);
+        try (MockedStatic<NodeInternals> access = mockStatic(NodeInternals.class)) {
+            access.when(() -> NodeInternals.of(node)).thenReturn(internals);
+            a.plain(broker, queue)
+                    .withBean(HaNode.class, () -> node)
+                    .withUserConfiguration(Single.class)
+                    .withPropertyValues("spring.jms.listener.auto-startup=" + starts)
+                    .run(context -> {
+                        assertThat(context).hasNotFailed();
+                        verify(internals, times(starts ? 0 : 1)).decline(GroupId.of("payments"));
+                    });
+        }
     }
 
     static class Receiver implements MessageListener {

@@ -72,16 +72,24 @@ public final class DatabaseStore implements ConfigurationStore, PolledRegisters.
     }
 
     /**
-     * Internal: returns the environment of the process. No release promises this method.
+     * Returns the environment of the process.
      *
+     * @deprecated Not meant for applications. It needs no replacement.
      * @hidden
      */
+    @Deprecated
     @Override
     public Environment environment() {
         return registers.environment();
     }
 
-    /** Internal: returns the database, in which disposable nodes also archive. No release promises this method. */
+    /**
+     * Returns the database, in which disposable nodes also archive.
+     *
+     * @deprecated Not meant for applications. Keep the data source that you have passed.
+     * @hidden
+     */
+    @Deprecated
     public DataSource dataSource() {
         return dataSource;
     }
@@ -92,10 +100,12 @@ public final class DatabaseStore implements ConfigurationStore, PolledRegisters.
     }
 
     /**
-     * Internal: returns the registers in which everything is stored. No release promises this method.
+     * Returns the registers in which everything is stored.
      *
+     * @deprecated Not meant for applications. Use {@link #records}.
      * @hidden
      */
+    @Deprecated
     @Override
     public DatabaseRegisters registers() {
         return registers;

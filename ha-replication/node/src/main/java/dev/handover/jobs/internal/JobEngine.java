@@ -6,6 +6,7 @@ import dev.handover.coordination.RecordStore;
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupLeadership;
+import dev.handover.replication.internal.node.LeadershipInternals;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -123,7 +124,7 @@ public final class JobEngine implements Registration {
 
     private static String group(JobLeadership leadership) {
         return leadership.source() instanceof GroupLeadership group
-                ? group.log().group().value()
+                ? LeadershipInternals.of(group).log().group().value()
                 : "";
     }
 

@@ -9,6 +9,7 @@ import dev.handover.replication.GroupLeadership;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.internal.node.LeadershipInternals;
 import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.internal.runs.ElectionRuns;
 import dev.handover.replication.internal.runs.LingeringRuns;
@@ -95,7 +96,9 @@ public final class JobLeadership {
             BooleanSupplier followsLeader,
             Environment environment,
             @Nullable HaNode node) {
-        Object election = source instanceof GroupLeadership group ? group.log().group() : source;
+        Object election = source instanceof GroupLeadership group
+                ? LeadershipInternals.of(group).log().group()
+                : source;
         runs = node == null
                 ? new ElectionRuns(environment)
                 : NodeInternals.of(node).runs().of(election);
@@ -121,7 +124,7 @@ public final class JobLeadership {
 
     /** Returns the view of a group. A leader on the other site counts as one, and a leader that is gone does not. */
     public static JobLeadership of(String name, GroupLeadership source, HaNode node) {
-        ReplicatedLog log = source.log();
+        ReplicatedLog log = LeadershipInternals.of(source).log();
         BooleanSupplier follows = () -> {
             GroupStatus before = log.status();
             return !before.role().leads()
@@ -147,7 +150,8 @@ public final class JobLeadership {
 
     /** Returns whether this instance has a colour that is not live. */
     boolean isHeldBack() {
-        return source instanceof GroupLeadership group && group.isHeldBack();
+        return source instanceof GroupLeadership group
+                && LeadershipInternals.of(group).isHeldBack();
     }
 
     String self() {
@@ -317,7 +321,7 @@ public final class JobLeadership {
     /** The replica of an unknown node does not share these runs, and must keep its next leader waiting, too. */
     private ElectionRuns.Run showToReplica(ElectionRuns.Run run) {
         if (lingering == null && source instanceof GroupLeadership group) {
-            run.ended().thenRun(group.beginWork()::close);
+            run.ended().thenRun(LeadershipInternals.of(group).beginWork()::close);
         }
         return run;
     }

@@ -11,6 +11,7 @@ import dev.handover.leadership.LeadershipSource;
 import dev.handover.replication.GroupLeadership;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.internal.node.LeadershipInternals;
 import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.internal.runs.JobPort;
 import dev.handover.replication.internal.settings.LeaderRanks;
@@ -81,7 +82,7 @@ final class NodeFleet implements JobFleet {
     @Override
     public @Nullable String whyFixed(LeadershipSource source) {
         return source instanceof GroupLeadership group
-                        && node.stateMachine(group.log().group())
+                        && node.stateMachine(LeadershipInternals.of(group).log().group())
                                 .filter(one -> one.unwrap() instanceof NoStateMachine)
                                 .isEmpty()
                 ? "it follows the leader of a state machine. With a name of its own, the job could move"
@@ -93,8 +94,10 @@ final class NodeFleet implements JobFleet {
         if (!(source instanceof GroupLeadership group)) {
             return null;
         }
-        Configuration configuration = group.log().status().configuration();
-        Map<NodeId, Integer> ranks = node.leaderRanks(group.log().group());
+        Configuration configuration =
+                LeadershipInternals.of(group).log().status().configuration();
+        Map<NodeId, Integer> ranks =
+                node.leaderRanks(LeadershipInternals.of(group).log().group());
         boolean needsFavour =
                 !NodeInternals.of(node).colours().isEmpty() || LeaderRanks.isFavoured(ranks.getOrDefault(node.id(), 0));
         return node.members().stream()
@@ -111,12 +114,12 @@ final class NodeFleet implements JobFleet {
 
     @Override
     public int rank(LeadershipSource source, String instance) {
-        return node.leaderRanks(((GroupLeadership) source).log().group()).getOrDefault(NodeId.of(instance), 0);
+        return node.leaderRanks(((LeadershipInternals) source).log().group()).getOrDefault(NodeId.of(instance), 0);
     }
 
     @Override
     public CompletableFuture<?> transfer(LeadershipSource source, String successor) {
-        ReplicatedLog log = ((GroupLeadership) source).log();
+        ReplicatedLog log = ((LeadershipInternals) source).log();
         return log.transferTo(NodeId.of(successor))
                 .thenAcceptAsync(
                         result -> {

@@ -9,6 +9,7 @@ import dev.handover.logging.Loggers;
 import dev.handover.replication.GroupLeadership;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.internal.colours.ColourClaims;
+import dev.handover.replication.internal.node.LeadershipInternals;
 import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.internal.runs.JobPort;
 import java.time.Duration;
@@ -93,7 +94,7 @@ public final class NodeJobs implements JobPort.Attachment {
                 throw new IllegalStateException("node " + node.id() + " already has a job '" + plan.key()
                         + "'; close its registration first, or choose another name");
             }
-            GroupId group = source.log().group();
+            GroupId group = LeadershipInternals.of(source).log().group();
             ColourClaims colours = NodeInternals.of(node).colours();
             colours.declareJob(group);
             Job job = new Job(plan.key(), name.leadership, true, timeLimit);
@@ -111,16 +112,18 @@ public final class NodeJobs implements JobPort.Attachment {
     }
 
     private Named name(GroupLeadership source) {
-        GroupId group = source.log().group();
+        GroupId group = LeadershipInternals.of(source).log().group();
         Named known = named.get(group);
         if (known != null
                 && known.leadership.source() instanceof GroupLeadership same
-                && same.log().equals(source.log())) {
+                && LeadershipInternals.of(same)
+                        .log()
+                        .equals(LeadershipInternals.of(source).log())) {
             return known;
         }
         Named name = new Named(JobLeadership.of(group.value(), source, node));
         engine.add(name.leadership);
-        source.log().onStatus(status -> name.leadership.changed()); // ends with the log
+        LeadershipInternals.of(source).log().onStatus(status -> name.leadership.changed()); // ends with the log
         named.put(group, name);
         return name;
     }

@@ -10,6 +10,7 @@ import dev.handover.coordination.MemberAttributes;
 import dev.handover.internal.Environment;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.database.internal.DatabaseOrigin;
+import dev.handover.replication.database.internal.DatabaseRegisters;
 import dev.handover.replication.database.internal.SharedTable;
 import dev.handover.replication.internal.store.ClusterSecret;
 import dev.handover.replication.protocol.Message;
@@ -100,7 +101,7 @@ public final class AdminClient implements AutoCloseable {
         this.cluster = cluster;
         this.timeout = timeout;
         table = store instanceof DatabaseStore database
-                ? database.registers().members().sharedTable()
+                ? DatabaseRegisters.of(database).members().sharedTable()
                 : null;
         nodes.keySet().forEach(node -> connections.put(node, new CompletableFuture<>()));
         try {

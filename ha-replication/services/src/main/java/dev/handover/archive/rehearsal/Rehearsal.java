@@ -25,6 +25,7 @@ import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.database.DatabaseStore;
+import dev.handover.replication.database.internal.DatabaseRegisters;
 import dev.handover.replication.register.internal.GroupKind;
 import dev.handover.shared.SharedCleanup;
 import java.io.Closeable;
@@ -317,7 +318,8 @@ public final class Rehearsal {
         RestorePlan plan =
                 WantedState.newest(ArchiveSettings.of(archive).withKeys(keys)).plan(group, store);
         found.run();
-        try (ArchiveStore table = new DatabaseArchiveStore(store.registers().source(), store.cluster(), false)) {
+        try (ArchiveStore table =
+                new DatabaseArchiveStore(DatabaseRegisters.of(store).source(), store.cluster(), false)) {
             if (table.list(group + "/", "").items().isEmpty()) {
                 throw new IOException("the instances would not start from a restore, because they do not archive group "
                         + group + " in the database. Set handover.archive.beside-table=true on them");

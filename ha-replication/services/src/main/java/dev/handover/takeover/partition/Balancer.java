@@ -94,7 +94,8 @@ final class Balancer {
             Configuration configuration = status.configuration();
             led += status.role().leads() ? 1 : 0;
             if (status.role() == Role.FAULTED && stopped.add(log.group())) {
-                node.declineStopped(log.group()); // other instances would take the replica for a standby
+                // Other instances would take the replica for a standby.
+                NodeInternals.of(node).declineStopped(log.group());
             }
             seen.add(configuration);
             Set<NodeId> nodes = ReplicaLimits.serving(members, log, status);

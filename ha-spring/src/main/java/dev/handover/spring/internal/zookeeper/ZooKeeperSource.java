@@ -3,6 +3,7 @@ package dev.handover.spring.internal.zookeeper;
 import dev.handover.election.zookeeper.CuratorSettings;
 import dev.handover.election.zookeeper.ZooKeeperAccess;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
+import dev.handover.election.zookeeper.internal.ZooKeeperInternals;
 import dev.handover.logging.Loggers;
 import dev.handover.spring.internal.properties.HandoverProperties;
 import dev.handover.spring.internal.properties.InvalidPropertyException;
@@ -51,7 +52,7 @@ final class ZooKeeperSource {
 
     ZooKeeperConfigurationStore.Builder newStore() {
         ZooKeeperConfigurationStore.Builder builder = ZooKeeperConfigurationStore.builder(connectString);
-        return client == null ? builder : builder.clientNamespace(client.getNamespace());
+        return client == null ? builder : ZooKeeperInternals.settingsOf(builder).clientNamespace(client.getNamespace());
     }
 
     /** Warns if the client's namespace does not separate the election of this path. */
@@ -67,7 +68,7 @@ final class ZooKeeperSource {
      */
     static ZooKeeperConfigurationStore claimed(ZooKeeperConfigurationStore store) {
         try {
-            String refusal = store.claimNamespace().join();
+            String refusal = ZooKeeperInternals.of(store).claimNamespace().join();
             if (!refusal.isEmpty()) {
                 store.close();
                 throw new InvalidPropertyException("handover.cluster", new IllegalArgumentException(refusal));

@@ -8,6 +8,7 @@ import dev.handover.archive.internal.store.NewestStateStore;
 import dev.handover.internal.Environment;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.database.internal.ConnectionLife;
+import dev.handover.replication.database.internal.DatabaseRegisters;
 import dev.handover.replication.database.internal.JdbcSource;
 import java.io.IOException;
 import java.io.InputStream;
@@ -81,8 +82,8 @@ public final class DatabaseArchiveStore implements NewestStateStore, Environment
      * @param configurations the node's store in the same database, which has priority for connections
      */
     public static ArchiveSettings settings(DatabaseStore configurations) {
-        DatabaseArchiveStore store =
-                new DatabaseArchiveStore(configurations.registers().source(), configurations.cluster(), false);
+        DatabaseArchiveStore store = new DatabaseArchiveStore(
+                DatabaseRegisters.of(configurations).source(), configurations.cluster(), false);
         store.reachability = configurations.watchReachability(now -> store.connection.storeAnswers(now.reachable()));
         return ArchiveSettings.of(store);
     }

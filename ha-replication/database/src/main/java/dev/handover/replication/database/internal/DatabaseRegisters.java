@@ -48,6 +48,11 @@ public final class DatabaseRegisters extends TurnThread implements PolledRegiste
         dispatcher = new Dispatcher(environment, requests, watchers, known, connection, members.rows());
     }
 
+    /** Returns the registers of a {@code DatabaseStore}. */
+    public static DatabaseRegisters of(PolledRegisters.Holder store) {
+        return (DatabaseRegisters) store.registers();
+    }
+
     private void notConnected(DatabaseException failure) {
         dispatcher.failedForAll(failure);
     }

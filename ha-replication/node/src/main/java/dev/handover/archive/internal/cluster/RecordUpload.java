@@ -15,6 +15,7 @@ import dev.handover.internal.Environment;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.database.internal.DatabaseIdentity;
 import dev.handover.replication.database.internal.DatabaseOrigin;
+import dev.handover.replication.database.internal.DatabaseRegisters;
 import dev.handover.replication.database.internal.Row;
 import dev.handover.replication.database.internal.StoreTable;
 import dev.handover.replication.protocol.FeatureLevels;
@@ -127,7 +128,7 @@ public final class RecordUpload {
     private void identify(ClusterFolder folder, boolean isStoreIntact) throws IOException {
         Optional<VersionedRecord> stored = answer(store.records().read(ClusterHistory.RECORD));
         DatabaseIdentity here = store instanceof DatabaseStore database
-                ? answer(new DatabaseOrigin(database.registers()).identity())
+                ? answer(new DatabaseOrigin(DatabaseRegisters.of(database)).identity())
                 : DatabaseIdentity.UNKNOWN;
         ClusterHistory before =
                 stored.isEmpty() ? null : ClusterHistory.decode(stored.get().content());
@@ -172,7 +173,7 @@ public final class RecordUpload {
      * that waits until it is written back.
      */
     private long readChanged(DatabaseStore database) throws IOException {
-        StoreTable.Snapshot listed = answer(database.registers().list(RegisterRecords.PREFIX));
+        StoreTable.Snapshot listed = answer(DatabaseRegisters.of(database).list(RegisterRecords.PREFIX));
         Set<String> names = new TreeSet<>(known.keySet());
         listed.rows().values().stream()
                 .filter(row -> !row.deleted() && row.name().startsWith(RegisterRecords.PREFIX))
@@ -187,7 +188,7 @@ public final class RecordUpload {
             if (row != null && before != null && row.stamp() == before.stamp) {
                 next.put(name, before);
             } else {
-                reads.put(name, database.registers().read(RegisterRecords.PREFIX + name));
+                reads.put(name, DatabaseRegisters.of(database).read(RegisterRecords.PREFIX + name));
             }
         }
         for (Map.Entry<String, CompletableFuture<Register>> read : reads.entrySet()) {

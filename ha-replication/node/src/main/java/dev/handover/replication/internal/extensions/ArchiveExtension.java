@@ -9,6 +9,7 @@ import dev.handover.archive.Archiver;
 import dev.handover.archive.NewestEntries;
 import dev.handover.archive.internal.upload.UploadProgress;
 import dev.handover.replication.database.DatabaseStore;
+import dev.handover.replication.database.internal.DatabaseRegisters;
 import dev.handover.replication.internal.context.GroupExtension;
 import dev.handover.replication.internal.node.NodeExtension;
 import dev.handover.replication.internal.node.NodeRuntime;
@@ -100,7 +101,7 @@ public final class ArchiveExtension implements NodeExtension {
     @Override
     public void start() {
         if (node.configurationStore() instanceof PolledRegisters.Holder store) {
-            watches.add(store.registers().watchRollbacks(description -> archiver.rolledBack()));
+            watches.add(DatabaseRegisters.of(store).watchRollbacks(description -> archiver.rolledBack()));
         }
         if (settings.equals(node.options().persistence().table())
                 && node.options().isDisposable()) {

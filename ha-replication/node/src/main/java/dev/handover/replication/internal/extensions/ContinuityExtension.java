@@ -10,6 +10,7 @@ import dev.handover.continuity.FailoverRecorder;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.database.DatabaseStore;
+import dev.handover.replication.database.internal.DatabaseRegisters;
 import dev.handover.replication.database.internal.LastRenewal;
 import dev.handover.replication.internal.context.GroupExtension;
 import dev.handover.replication.internal.node.NodeExtension;
@@ -77,7 +78,7 @@ public final class ContinuityExtension implements NodeExtension {
     public void start() {
         if (node.options().recordsFailovers()) {
             if (node.options().isDisposable() && node.configurationStore() instanceof DatabaseStore database) {
-                recorder.silenceFrom(leader -> LastRenewal.age(database.registers(), leader));
+                recorder.silenceFrom(leader -> LastRenewal.age(DatabaseRegisters.of(database), leader));
             }
             node.events().subscribe(recorder);
             recorder.notBefore(node.started());

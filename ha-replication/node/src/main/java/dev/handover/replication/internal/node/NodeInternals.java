@@ -1,5 +1,6 @@
 package dev.handover.replication.internal.node;
 
+import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.internal.Environment;
@@ -17,6 +18,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives jobs and the other modules of Handover what they need of a node beyond its public API. Any thread. */
 public final class NodeInternals {
+    /** Gives parts that have no reference to the node access to {@link NodeInternals#closeWithNode}. */
+    public interface PartOwner {
+        Registration closeWithNode(AutoCloseable part);
+    }
+
     private static volatile @Nullable Function<HaNode, NodeRuntime> access;
 
     private final NodeRuntime runtime;
@@ -74,6 +80,25 @@ public final class NodeInternals {
     /** Returns whether the node has an archive other than the database's table, which keeps only the newest state. */
     public boolean archivesHistory() {
         return runtime.options().persistence().outside() != null;
+    }
+
+    /** Lets this node lead the group only while no other one can, because it would not run the group's jobs. */
+    public void decline(GroupId group) {
+        runtime.membership().decline(group);
+    }
+
+    /** Declines a group whose replica has stopped, until it is joined again. */
+    public void declineStopped(GroupId group) {
+        runtime.membership().declineStopped(group);
+    }
+
+    /** Closes the logs of these groups together, which is quicker than one after another. */
+    public void leave(List<GroupId> groups) {
+        runtime.shutdown()
+                .leave(groups.stream()
+                        .map(runtime::replica)
+                        .filter(Objects::nonNull)
+                        .toList());
     }
 
     /** Has the node close the part after its jobs have ended. The part closes the registration when it ends. */

@@ -7,6 +7,7 @@ import dev.handover.coordination.StoreRefusedException;
 import dev.handover.event.HaEvent;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.StoreStatus;
+import dev.handover.replication.database.internal.DatabaseRegisters;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.store.CommitNotes;
 import dev.handover.replication.register.internal.PolledRegisters;
@@ -96,7 +97,7 @@ public final class StoreMonitor {
     void start() {
         connectionWatch = node.configurationStore().watchReachability(this::connectionChanged);
         if (node.configurationStore() instanceof PolledRegisters.Holder database) {
-            rollbackWatch = database.registers().watchRollbacks(cause -> {
+            rollbackWatch = DatabaseRegisters.of(database).watchRollbacks(cause -> {
                 reconnected = true;
                 node.shutdown().jobs().storeRestored(node.environment().now());
             });

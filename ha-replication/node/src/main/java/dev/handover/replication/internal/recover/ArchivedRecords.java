@@ -10,6 +10,7 @@ import dev.handover.internal.Environment;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.database.internal.DatabaseIdentity;
 import dev.handover.replication.database.internal.DatabaseOrigin;
+import dev.handover.replication.database.internal.DatabaseRegisters;
 import dev.handover.replication.recovery.SkippedEntries;
 import dev.handover.replication.recovery.internal.Succession;
 import java.io.IOException;
@@ -144,7 +145,7 @@ final class ArchivedRecords {
             Waits.put(store, record.getKey(), record.getValue());
         }
         DatabaseIdentity here = store instanceof DatabaseStore database
-                ? Waits.answer(store, new DatabaseOrigin(database.registers()).identity())
+                ? Waits.answer(store, new DatabaseOrigin(DatabaseRegisters.of(database)).identity())
                 : DatabaseIdentity.UNKNOWN;
         Instant founded = Collections.max(List.of(environment.now(), found.at()));
         Waits.put(

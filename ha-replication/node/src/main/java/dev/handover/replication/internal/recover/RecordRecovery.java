@@ -3,6 +3,7 @@ package dev.handover.replication.internal.recover;
 import dev.handover.GroupId;
 import dev.handover.archive.internal.cluster.ClusterBackup;
 import dev.handover.archive.internal.cluster.ClusterHistory;
+import dev.handover.replication.database.internal.DatabaseRegisters;
 import dev.handover.replication.database.internal.Row;
 import dev.handover.replication.recovery.GroupRemoval;
 import dev.handover.replication.recovery.SkippedEntries;
@@ -42,7 +43,8 @@ final class RecordRecovery {
         if (backup == null || origin.kind() == ArchiveOrigin.Kind.COPY) {
             return lost;
         }
-        Map<String, Row> rows = sources.answer(sources.store.registers().list(RegisterRecords.PREFIX))
+        Map<String, Row> rows = sources.answer(
+                        DatabaseRegisters.of(sources.store).list(RegisterRecords.PREFIX))
                 .rows();
         for (Map.Entry<String, ClusterBackup.Value> record : backup.records().entrySet()) {
             String name = record.getKey();

@@ -7,6 +7,7 @@ import dev.handover.archive.internal.cluster.Answers;
 import dev.handover.archive.internal.restore.HistoryWriter;
 import dev.handover.archive.internal.restore.RestoredHistory;
 import dev.handover.internal.Environment;
+import dev.handover.replication.database.internal.DatabaseRegisters;
 import dev.handover.replication.database.internal.StoreTable;
 import dev.handover.replication.protocol.FeatureLevels;
 import dev.handover.replication.register.GroupRecord;
@@ -28,7 +29,7 @@ final class RestoreCommit {
 
     RestoreCommit(RestoreSources sources) {
         this.sources = sources;
-        environment = sources.store.environment();
+        environment = Environment.ofHolder(sources.store);
     }
 
     /**
@@ -53,7 +54,7 @@ final class RestoreCommit {
                 reason,
                 before == null ? 0 : before.leaseNanos());
         String name = GroupRecord.name(group);
-        Register register = sources.answer(sources.store.registers().read(name));
+        Register register = sources.answer(DatabaseRegisters.of(sources.store).read(name));
         byte[] content = RestartRules.restore(
                         present.seen(), next, history.index(), isClosed, environment.currentTimeMillis())
                 .apply(register)
@@ -81,7 +82,8 @@ final class RestoreCommit {
         List<StoreTable.Write> all = List.copyOf(writes.values());
         boolean isStored;
         try {
-            isStored = Answers.await(environment, sources.store.registers().writeAll(all));
+            isStored = Answers.await(
+                    environment, DatabaseRegisters.of(sources.store).writeAll(all));
         } catch (IOException e) {
             throw new IOException(
                     e.getMessage() + ". The command has taken effect for all groups or for none. Repeat it", e);

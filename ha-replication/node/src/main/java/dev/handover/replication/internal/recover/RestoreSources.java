@@ -15,7 +15,9 @@ import dev.handover.archive.internal.database.ReplacedStates;
 import dev.handover.archive.internal.restore.RestoredHistory;
 import dev.handover.archive.internal.restore.WantedState;
 import dev.handover.coordination.Member;
+import dev.handover.internal.Environment;
 import dev.handover.replication.database.DatabaseStore;
+import dev.handover.replication.database.internal.DatabaseRegisters;
 import dev.handover.replication.register.GroupRecord;
 import dev.handover.replication.register.Register;
 import dev.handover.replication.register.internal.GroupKind;
@@ -90,7 +92,7 @@ final class RestoreSources {
     TableState state(GroupId group) throws IOException {
         TableState state = states.get(group);
         if (state == null) {
-            Register register = answer(store.registers().read(GroupRecord.name(group)));
+            Register register = answer(DatabaseRegisters.of(store).read(GroupRecord.name(group)));
             RestartRules.State seen = RestartRules.State.of(register);
             if (seen == null && register.content() != null) {
                 throw new RefusalException(
@@ -131,7 +133,7 @@ final class RestoreSources {
     Register record(String name) throws IOException {
         Register register = records.get(name);
         if (register == null) {
-            register = answer(store.registers().read(RegisterRecords.PREFIX + name));
+            register = answer(DatabaseRegisters.of(store).read(RegisterRecords.PREFIX + name));
             records.put(name, register);
         }
         return register;
@@ -145,7 +147,7 @@ final class RestoreSources {
     }
 
     void checkNothingRuns(Collection<GroupId> groups) throws IOException {
-        CompletableFuture<List<Member>> members = store.environment().newFuture();
+        CompletableFuture<List<Member>> members = Environment.ofHolder(store).newFuture();
         Registration watch = store.membership().watch(members::complete);
         try {
             List<String> running = answer(members).stream()
@@ -163,7 +165,7 @@ final class RestoreSources {
 
     <T> T answer(CompletableFuture<T> future) throws IOException {
         try {
-            return Answers.await(store.environment(), future);
+            return Answers.await(Environment.ofHolder(store), future);
         } catch (IOException e) {
             throw new IOException(e.getMessage() + ". Repeat the command", e);
         }

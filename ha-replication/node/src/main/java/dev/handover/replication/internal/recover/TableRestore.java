@@ -19,6 +19,7 @@ import dev.handover.internal.Environment;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.database.internal.DatabaseIdentity;
 import dev.handover.replication.database.internal.DatabaseOrigin;
+import dev.handover.replication.database.internal.DatabaseRegisters;
 import dev.handover.replication.internal.RestoreCleanup;
 import dev.handover.replication.internal.recover.ArchiveOrigin.Kind;
 import dev.handover.replication.internal.recover.RefusalException.Offer;
@@ -83,7 +84,7 @@ public final class TableRestore {
         this.sources = sources;
         this.request = request;
         this.remarks = remarks;
-        environment = sources.store.environment();
+        environment = Environment.ofHolder(sources.store);
         wanted = sources.wanted;
         GroupId only = request.only();
         Set<GroupId> groups = new TreeSet<>(only == null ? sources.archivedGroups() : List.of(only));
@@ -332,7 +333,7 @@ public final class TableRestore {
         if (known != null && stored != null && known.id().equals(stored.id())) {
             return known;
         }
-        DatabaseIdentity here = sources.answer(new DatabaseOrigin(sources.store.registers()).identity());
+        DatabaseIdentity here = sources.answer(new DatabaseOrigin(DatabaseRegisters.of(sources.store)).identity());
         Instant now =
                 Instant.ofEpochMilli(sources.answer(sources.store.records().clockMillis()));
         ClusterBackup backup = origin.backup();
@@ -378,8 +379,8 @@ public final class TableRestore {
         }
         sources.checkNothingRuns(List.of(group));
         long last = Math.max(present.scan().end().index(), present.closedIndex());
-        RestoredHistory history =
-                RestoredHistory.write(group, present, last, present.nextEpoch(), table, commands, store.environment());
+        RestoredHistory history = RestoredHistory.write(
+                group, present, last, present.nextEpoch(), table, commands, Environment.ofHolder(store));
         RestoreCommit commit = new RestoreCommit(sources);
         commit.begin(group, history, false, stored.reason(), present.isClosed());
         commit.commit();

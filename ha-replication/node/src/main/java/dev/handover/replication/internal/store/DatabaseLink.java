@@ -33,7 +33,7 @@ public final class DatabaseLink {
     public DatabaseLink(ConfigurationStore store, NodeId node, Transport transport) {
         this.node = node;
         sender = new TransportLink(transport, node, false);
-        registers = store instanceof DatabaseStore database ? database.registers() : null;
+        registers = store instanceof DatabaseStore database ? DatabaseRegisters.of(database) : null;
         changes = registers == null ? () -> {} : registers.watchOwnChanges(this::changed);
     }
 

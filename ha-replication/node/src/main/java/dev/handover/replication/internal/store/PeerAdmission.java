@@ -6,6 +6,7 @@ import dev.handover.internal.Environment;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.database.internal.DatabaseMembers;
 import dev.handover.replication.database.internal.DatabaseOrigin;
+import dev.handover.replication.database.internal.DatabaseRegisters;
 import dev.handover.replication.transport.Hello;
 import java.util.Map;
 import java.util.UUID;
@@ -38,7 +39,9 @@ public final class PeerAdmission {
         this.environment = environment;
         this.self = self;
         registered = environment.newFuture();
-        members = store instanceof DatabaseStore database ? database.registers().members() : null;
+        members = store instanceof DatabaseStore database
+                ? DatabaseRegisters.of(database).members()
+                : null;
         if (members != null) {
             members.greetsAs(self, incarnation);
         }

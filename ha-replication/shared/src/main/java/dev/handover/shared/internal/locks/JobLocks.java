@@ -6,6 +6,7 @@ import dev.handover.OverloadedException;
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.internal.node.LeadershipInternals;
 import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
 import dev.handover.shared.internal.adapters.SharedAccess;
@@ -85,14 +86,18 @@ public final class JobLocks {
      * @throws HandoverException if the group does not answer or is full; the job must not run
      */
     public @Nullable Run tryLock(String job, Duration atMost, Duration atLeast) {
-        if (followsOtherSite() || log.leadership().isHeldBack()) {
+        if (followsOtherSite() || LeadershipInternals.of(log.leadership()).isHeldBack()) {
             return null;
         }
         SharedMap<String, String> entries = shared.map(MAP_PREFIX + job);
         Run run = new Run(job, entries);
         try {
             // The first read may join the group, whose colour is known only then.
-            return isFree(entries) && !log.leadership().isHeldBack() && run.acquire(atMost, atLeast) ? run : null;
+            return isFree(entries)
+                            && !LeadershipInternals.of(log.leadership()).isHeldBack()
+                            && run.acquire(atMost, atLeast)
+                    ? run
+                    : null;
         } catch (HandoverException e) {
             if (followsOtherSite()) { // it was not known before this instance was in sync
                 return null;

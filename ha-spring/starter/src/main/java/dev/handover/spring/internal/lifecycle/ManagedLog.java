@@ -389,7 +389,7 @@ public final class ManagedLog implements ReplicatedLog {
                 logs.stream().filter(log -> log.joined() != null).toList();
         logs.stream().filter(log -> !open.contains(log)).forEach(ManagedLog::close);
         if (!open.isEmpty()) {
-            open.get(0).node.leave(open.stream().map(ManagedLog::group).toList());
+            NodeInternals.of(open.get(0).node).leave(open.stream().map(ManagedLog::group).toList());
         }
     }
 

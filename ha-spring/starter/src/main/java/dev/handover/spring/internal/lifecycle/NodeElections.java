@@ -160,7 +160,7 @@ public final class NodeElections implements ApplicationListener<HandoverLifecycl
             return;
         }
         try {
-            own.decline(GroupId.of(name));
+            NodeInternals.of(own).decline(GroupId.of(name));
         } catch (IllegalArgumentException e) {
             LOG.debug("'{}' names a bean, and no group", name, e);
         }

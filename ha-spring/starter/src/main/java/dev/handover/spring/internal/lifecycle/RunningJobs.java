@@ -3,6 +3,7 @@ package dev.handover.spring.internal.lifecycle;
 import dev.handover.jobs.internal.JobLeadership;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.replication.GroupLeadership;
+import dev.handover.replication.internal.node.LeadershipInternals;
 import dev.handover.replication.internal.runs.Move;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,8 +70,9 @@ public final class RunningJobs implements SmartLifecycle {
             graces.add(leadership.whenIdle(Move.STOP, grace.ofRuns()));
             graces.add(leadership.whenIdle(Move.TRANSFER, grace.ofOtherCalls()));
             LeadershipSource source = leadership.source();
-            Object election =
-                    source instanceof GroupLeadership group ? group.log().group() : source;
+            Object election = source instanceof GroupLeadership group
+                    ? LeadershipInternals.of(group).log().group()
+                    : source;
             ofElections.merge(election, end, (one, other) -> CompletableFuture.allOf(one, other));
         }
         // Other calls may be endless. They get more than their own time only while a scheduled run may need them.

@@ -11,6 +11,7 @@ import dev.handover.leadership.LeadershipSource;
 import dev.handover.replication.GroupLeadership;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.internal.node.LeadershipInternals;
 import dev.handover.spring.LeaderOnly;
 import dev.handover.spring.internal.lifecycle.ManagedLog;
 import dev.handover.spring.internal.lifecycle.NodeElections;
@@ -193,7 +194,7 @@ public final class LeadershipSources implements DisposableBean {
         if (node == null
                 || running == null
                 || !(source instanceof GroupLeadership group)
-                || !group.log().status().self().node().equals(node.id())) {
+                || !LeadershipInternals.of(group).log().status().self().node().equals(node.id())) {
             JobLeadership plain = JobLeadership.of(
                     name, source, Environment.SYSTEM, isElection && node != null && node.id() != null ? node : null);
             return new Named(
@@ -204,7 +205,8 @@ public final class LeadershipSources implements DisposableBean {
                     () -> true);
         }
         CompletableFuture<Void> joined = running.joined().copy();
-        BooleanSupplier isJoined = () -> node.log(group.log().group()).isPresent();
+        BooleanSupplier isJoined =
+                () -> node.log(LeadershipInternals.of(group).log().group()).isPresent();
         return new Named(JobLeadership.of(name, group, node), engine(), terms, joined, () -> {
             if (elections != null && !isJoined.getAsBoolean()) {
                 elections.joinForCall(name);
@@ -224,7 +226,9 @@ public final class LeadershipSources implements DisposableBean {
         if (!(leadership.source() instanceof GroupLeadership group)) {
             return false;
         }
-        reports.computeIfAbsent(leadership.name(), name -> group.log().onStatus(status -> leadership.jobs.changed()));
+        reports.computeIfAbsent(
+                leadership.name(),
+                name -> LeadershipInternals.of(group).log().onStatus(status -> leadership.jobs.changed()));
         return true;
     }
 
