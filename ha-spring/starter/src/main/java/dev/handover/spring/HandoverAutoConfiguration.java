@@ -264,10 +264,7 @@ public final class HandoverAutoConfiguration {
                     "Name an address of this host, for example 10.0.0.1.");
         }
         if (String.valueOf(failure.getMessage()).contains("temporary directory")) {
-            return new InvalidPropertyException(
-                    "handover.temporary-directory",
-                    failure,
-                    "Name a directory that this process can write to. With a read-only file system, mount a volume.");
+            return ManagedLog.unusableDirectory(true, failure);
         }
         if (String.valueOf(failure.getMessage()).contains("advertised-host")) {
             return new InvalidPropertyException(
@@ -279,7 +276,7 @@ public final class HandoverAutoConfiguration {
                     failure,
                     "Choose a free port, and in handover.transport.host an address of this host; or stop who has the port.");
         }
-        return new InvalidPropertyException("handover.data-directory", failure, ManagedLog.OWN_DIRECTORY);
+        return ManagedLog.unusableDirectory(properties.isDisposable(), failure);
     }
 
     /** The elections of {@link LeaderOnly} methods that need no group and no bean. */

@@ -117,9 +117,20 @@ public final class ManagedLog implements ReplicatedLog {
             try {
                 joined.complete(how.get());
             } catch (UncheckedIOException e) {
-                throw new InvalidPropertyException("handover.data-directory", e, OWN_DIRECTORY);
+                throw unusableDirectory(node.isDisposable(), e);
             }
         }
+    }
+
+    /** Returns the error that names the property from which the node has its directory. */
+    public static InvalidPropertyException unusableDirectory(boolean isTemporary, UncheckedIOException failure) {
+        return isTemporary
+                ? new InvalidPropertyException(
+                        "handover.temporary-directory",
+                        failure,
+                        "Name a directory that this process can write to, with enough free space. With a read-only"
+                                + " file system, mount a volume.")
+                : new InvalidPropertyException("handover.data-directory", failure, OWN_DIRECTORY);
     }
 
     void awaitsRestartWhile(BooleanSupplier condition) {
@@ -389,7 +400,8 @@ public final class ManagedLog implements ReplicatedLog {
                 logs.stream().filter(log -> log.joined() != null).toList();
         logs.stream().filter(log -> !open.contains(log)).forEach(ManagedLog::close);
         if (!open.isEmpty()) {
-            NodeInternals.of(open.get(0).node).leave(open.stream().map(ManagedLog::group).toList());
+            NodeInternals.of(open.get(0).node)
+                    .leave(open.stream().map(ManagedLog::group).toList());
         }
     }
 
