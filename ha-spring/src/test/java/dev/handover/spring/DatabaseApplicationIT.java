@@ -297,7 +297,9 @@ class DatabaseApplicationIT {
         assertThatThrownBy(() -> Await.get(instance.getBean(ReplicatedLog.class).submit("x".getBytes(UTF_8))));
 
         Await.until("liveness is broken", () -> availability.getLivenessState() == LivenessState.BROKEN);
-        assertThat(output).contains("restart this instance. Its replica of fragile has stopped");
+        assertThat(output)
+                .contains("Liveness is BROKEN, because the replica of fragile has stopped")
+                .doesNotContain("restart this instance");
     }
 
     @Test

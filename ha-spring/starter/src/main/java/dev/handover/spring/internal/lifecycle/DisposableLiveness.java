@@ -45,7 +45,8 @@ public final class DisposableLiveness implements ApplicationListener<HandoverLif
             String fault = own.status(group).map(GroupStatus::fault).orElse(null);
             if (fault != null) {
                 destroy();
-                LOG.warn("Liveness is BROKEN: restart this instance. Its replica of {} has stopped: {}", group, fault);
+                // The fault has the remedy, which is not always a restart.
+                LOG.warn("Liveness is BROKEN, because the replica of {} has stopped: {}", group, fault);
                 AvailabilityChangeEvent.publish(context, this, LivenessState.BROKEN);
                 return;
             }
