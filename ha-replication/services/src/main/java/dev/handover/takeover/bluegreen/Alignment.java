@@ -34,10 +34,14 @@ final class Alignment {
     private static final int AT_A_TIME = 16;
     private static final Duration AGAIN = Duration.ofMillis(250);
 
+    /** A target that is stopping refuses every attempt until its last run has ended. */
+    private static final Duration WARN_AGAIN = Duration.ofMinutes(1);
+
     private final Instance instance;
     private final Runnable changed;
     private final Set<GroupId> underWay = new HashSet<>();
     private final Map<GroupId, Long> notBefore = new HashMap<>();
+    private final Map<GroupId, Long> warnedAt = new HashMap<>();
     /** The groups that this instance leads, with the time at which that was first seen. */
     private final Map<GroupId, Long> ledSince = new HashMap<>();
 
@@ -151,14 +155,25 @@ final class Alignment {
         underWay.remove(group);
         if (!wellDone(result)) {
             notBefore.put(group, instance.now() + AGAIN.toNanos());
+            warn(group, target, failure == null ? result : failure.getMessage());
+        }
+        changed.run();
+    }
+
+    private void warn(GroupId group, NodeId target, @Nullable Object reason) {
+        String text = "[{} {}] could not transfer the leadership to {}, and tries again: {}";
+        Long last = warnedAt.get(group);
+        if (last != null && instance.now() - last < WARN_AGAIN.toNanos()) {
+            LOG.debug(text, group, instance.node().id(), target, reason);
+        } else {
+            warnedAt.put(group, instance.now());
             LOG.warn(
-                    "[{} {}] could not transfer the leadership to {}, and tries again: {}",
+                    text + ". This is logged once a minute",
                     group,
                     instance.node().id(),
                     target,
-                    failure == null ? result : failure.getMessage());
+                    reason);
         }
-        changed.run();
     }
 
     private static boolean wellDone(@Nullable TransferResult result) {
