@@ -103,7 +103,9 @@ class RecoverTest extends RecoveryContract {
 
             Ran ran = type("yes\n", command("recover"), "--lost", "b,c");
             assertDone(List.of(ran));
-            assertThat(ran.err()).contains("continues from node a", "Lost: at least");
+            assertThat(ran.err())
+                    .contains(
+                            "continues from node a", "Lost: at least", "counting commands and Handover's own records");
             hosts.start("c", "b", "a");
             hosts.count(2);
             assertThat(hosts.data("c").resolve("g/left-1/why.txt")).content().contains("may exist only here");

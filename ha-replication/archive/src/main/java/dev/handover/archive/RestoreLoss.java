@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param knownUntil latest time at which that entry was acknowledged; null if nothing is known beyond {@code index}
  */
 public record RestoreLoss(long index, Instant time, long knownIndex, @Nullable Instant knownUntil) {
-    /** Returns how many entries are known to be lost. */
+    /**
+     * Returns how many entries are known to be lost. Besides commands, these include Handover's own records, such as
+     * those of outcomes and sessions. So fewer commands may be lost.
+     */
     public long entries() {
         return knownIndex - index;
     }
@@ -32,7 +35,7 @@ public record RestoreLoss(long index, Instant time, long knownIndex, @Nullable I
         return entries() == 0
                 ? lost + "; how much that is, is not known"
                 : lost + ": at least " + entries() + (entries() == 1 ? " entry" : " entries") + " of "
-                        + text(duration());
+                        + text(duration()) + ", counting commands and Handover's own records";
     }
 
     private static String text(Duration time) {

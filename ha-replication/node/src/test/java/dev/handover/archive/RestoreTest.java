@@ -380,7 +380,8 @@ class RestoreTest {
                 .isEqualTo(40);
         RestoreLoss loss = carryOut(restore(archive).toIndex(40), data).loss();
         assertRestored(data, 40);
-        assertThat(loss.toString()).contains("at least 55 entries of 55.0 s");
+        assertThat(loss.toString())
+                .contains("at least 55 entries of 55.0 s, counting commands and Handover's own records");
 
         archive.manifest(1, 0);
         archive.objects.remove(last.name().toString());

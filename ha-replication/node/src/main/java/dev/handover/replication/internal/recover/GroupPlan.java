@@ -87,7 +87,8 @@ record GroupPlan(StoredGroup stored, Action action, List<Copy> copies, OtherSite
                                 + " shows a later one. It cannot be known whether later writes were acknowledged: there"
                                 + " may be none or many, and they would be lost. Check the clients' records."
                         : "Lost: at least " + loss.entries() + (loss.entries() == 1 ? " entry" : " entries")
-                                + ", acknowledged until " + loss.knownUntil()
+                                + ", counting commands and Handover's own records, acknowledged until "
+                                + loss.knownUntil()
                                 + ". It cannot be known how many more followed.");
     }
 }
