@@ -195,7 +195,8 @@ class ReplicasDifferTest {
                                         .replica(GROUP)
                                         .appliedState()
                                         .comparison()
-                                        .checkedIndex()
+                                        .clearance()
+                                        .confirmedIndex()
                                 >= last));
         for (Running node : cluster.running.values()) {
             assertThat(found(node)).isEmpty();

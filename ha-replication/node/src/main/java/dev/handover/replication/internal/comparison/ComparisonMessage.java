@@ -113,19 +113,24 @@ sealed interface ComparisonMessage {
     /**
      * What the leader has decided about a replica.
      *
-     * @param checkedIndex up to which entry its rejections are known to be right
+     * @param confirmedIndex up to which entry the leader has found its outcomes equal to its own
      * @param passes whether it may serve. Otherwise, it reports again
      * @param dismissal why it must stop; empty if it need not
      * @param difference how its answers or state differ from those of another release; empty if they do not
      * @param keepers the replicas of the established release; empty if there is only one release
      */
     record Ruling(
-            long process, long checkedIndex, boolean passes, String dismissal, String difference, List<NodeId> keepers)
+            long process,
+            long confirmedIndex,
+            boolean passes,
+            String dismissal,
+            String difference,
+            List<NodeId> keepers)
             implements ComparisonMessage {
         @Override
         public void write(DataOutputStream out) throws IOException {
             out.writeLong(process);
-            out.writeLong(checkedIndex);
+            out.writeLong(confirmedIndex);
             out.writeBoolean(passes);
             out.writeUTF(dismissal);
             out.writeUTF(difference);

@@ -29,7 +29,7 @@ public final class Outcomes {
     /** The mark of the last applied barrier; 0 if that leader records nothing. */
     private long termMark;
 
-    /** No command up to here still waits for its record. */
+    /** Each command up to here was checked against its record, or never gets one. */
     private long checkedIndex;
 
     private long lastCommandIndex;
@@ -171,7 +171,7 @@ public final class Outcomes {
 
     /**
      * Equal results can have different bytes, so other answers stop no replica. Within one build, they raise no alarm
-     * either: the record may be from an earlier process of this very instance, and {@link Judge} compares running ones.
+     * either: the record may be from an earlier process of this very instance, and the leader compares running ones.
      */
     private void answersDiffer(OutcomeRecord record) {
         MachineRelease other = record.release();

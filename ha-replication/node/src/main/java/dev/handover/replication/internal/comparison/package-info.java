@@ -2,13 +2,30 @@
  * Keeps the state machines of a group equal to what callers were told. {@code docs/rules/state-machines.md} has the
  * rules for users, and {@code docs/internals/protocol.md} has O1 to O8.
  *
- * <p>Read {@code Outcomes} first. The leader writes an {@code OutcomeRecord} of the commands that it has accepted and
- * rejected into the log. Each replica finds it with {@code RecordsAhead}, and stops by itself if it differs. {@code
- * AnswerComparison} decides when to record and when to wait.
+ * <p>A replica stops in two cases, which three files explain:
  *
- * <p>States cannot be checked in this way. Each replica reports its {@code Results}, with {@code Checkpoints} of
- * digests, to the leader's {@code Judge}, which answers with a ruling ({@code ComparisonMessage}). Replicas and
- * commands of earlier releases of Handover, which have no records, are compared there, too.
+ * <ol>
+ *   <li>{@code Outcomes}: the leader records in the log which commands it has accepted and rejected. A replica that has
+ *       another outcome stops, unless an operator has accepted the difference.
+ *   <li>{@code DigestVote}: a replica stops if most replicas of its release, and at least two, agree on another state.
+ *   <li>{@code AnswerComparison} carries out both. A replica that is still starting may continue from the leader's
+ *       snapshot instead of stopping in the first case.
+ * </ol>
+ *
+ * <p>The other classes, by subject:
+ *
+ * <ul>
+ *   <li><b>Records:</b> {@code OutcomeRecord} is the format, {@code OutcomeRecorder} decides when to write one, and
+ *       {@code RecordsAhead} finds it before its commands are applied.
+ *   <li><b>Reports:</b> each replica collects its {@code Results}, with {@code Checkpoints} of an {@code AnswerDigest}
+ *       and the state. It sends them with its {@code MachineRelease} in a {@code ComparisonMessage} when the {@code
+ *       ExchangeTimer} is due. Its {@code Clearance} keeps what the leader's rulings allow.
+ *   <li><b>Rulings:</b> the leader's {@code Judge} keeps the reports in {@code Parties}. Besides the vote, it uses
+ *       {@code RejectionCheck}, which can find the first case before the follower does, and {@code KeeperChoice}, which
+ *       selects the replicas that archive.
+ *   <li><b>Previews 1 to 10</b> write no records. {@code Previews} has the exceptions for them, in one of which the
+ *       leader stops instead of a follower. A first reader can skip it.
+ * </ul>
  */
 @NullMarked
 package dev.handover.replication.internal.comparison;

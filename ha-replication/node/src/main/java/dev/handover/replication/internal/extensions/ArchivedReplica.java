@@ -118,7 +118,7 @@ final class ArchivedReplica implements ArchiveSource, UploadProgress.Receiver {
 
     @Override
     public List<NodeId> keepers() {
-        return state.comparison().keepers();
+        return state.comparison().clearance().keepers();
     }
 
     @Override

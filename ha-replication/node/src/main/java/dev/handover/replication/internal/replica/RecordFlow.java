@@ -99,7 +99,7 @@ final class RecordFlow implements Consumer<List<Proposed>> {
         if (waiting.isEmpty()) {
             return;
         }
-        boolean mayWait = applied.comparison().recordsEachBatch() && !core.isLeaving() && gate() == SiteLink.Gate.OPEN;
+        boolean mayWait = applied.comparison().recorder().recordsEachBatch() && !core.isLeaving() && gate() == SiteLink.Gate.OPEN;
         if (mayWait && (expectsBatch || gathers) && loop.nowNanos() - dueNanos < 0) {
             loop.touchAt(replica.driver(), dueNanos);
         } else {
@@ -120,7 +120,7 @@ final class RecordFlow implements Consumer<List<Proposed>> {
 
     /** Called after the effects of the core were executed. */
     void flushed(EffectExecutor effects) {
-        applied.comparison().hurry(core.lacksRecord() && (core.isLeaving() || gate() == SiteLink.Gate.DRAINING));
+        applied.comparison().recorder().hurry(core.lacksRecord() && (core.isLeaving() || gate() == SiteLink.Gate.DRAINING));
         long index = applied.held().awaitedIndex();
         Event.Obstacle now = applied.isKnownToDiffer()
                 ? Event.Obstacle.WRONG_STATE

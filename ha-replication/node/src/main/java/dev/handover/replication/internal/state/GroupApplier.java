@@ -443,7 +443,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
             if (entry.kind() == LogEntry.Kind.BARRIER) {
                 record(entry);
                 roles.barrierApplied(entry.epoch());
-                comparison.barrierApplied(entry);
+                comparison.recorder().barrierApplied(entry);
             }
             Origin origin = waiting == null ? null : waiting[i];
             if (origin instanceof Submission submission) {
@@ -469,7 +469,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
     private void endBatch(Answers answers, List<byte[]> results, Map<NodeId, List<Reply>> replies, long bytes) {
         boolean isWhole = !failed;
         readableIndex = isWhole ? appliedIndex : -1;
-        comparison.decided();
+        comparison.recorder().decided();
         send(replies);
         give(answers, results, bytes, isWhole);
         roles.callOnLeaderIfDue();
@@ -707,7 +707,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
 
     /** Returns whether other replicas may later depend on the snapshots of this one. Any thread. */
     public boolean hasTrustedState() {
-        return !isDismissed && !comparison.isOnTrial();
+        return !isDismissed && !comparison.clearance().isOnTrial();
     }
 
     /** Stops applying, and has the replica stop itself. */
@@ -730,7 +730,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
     public void read(long index, ReadRequest<?> read) {
         if (stopped != null) {
             read.fail(stopped);
-        } else if (index <= appliedIndex && !failed && (index == 0 || comparison.hasPassed())) {
+        } else if (index <= appliedIndex && !failed && (index == 0 || comparison.clearance().hasPassed())) {
             read.answer();
         } else {
             reads.add(index, read);
@@ -744,7 +744,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
 
     @Override
     public void answerReads() {
-        if (!failed && comparison.hasPassed()) {
+        if (!failed && comparison.clearance().hasPassed()) {
             reads.answerUpTo(appliedIndex);
         }
         localReads.applied();
@@ -768,7 +768,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
         readableIndex = -1;
         outbox.end();
         snapshots.stop();
-        comparison.releaseSnapshot(true);
+        comparison.clearance().releaseSnapshot(true);
         reads.fail(reason);
         localReads.stop(reason);
     }

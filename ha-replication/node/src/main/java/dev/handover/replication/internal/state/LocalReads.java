@@ -122,7 +122,7 @@ public final class LocalReads {
 
     private boolean answered(Bounded wanted) {
         return !state.hasFailed()
-                && state.comparison().hasPassed()
+                && state.comparison().clearance().hasPassed()
                 && isYoungerThan(wanted.maxAgeNanos)
                 && wanted.read.answerIf(() -> isYoungerThan(wanted.maxAgeNanos)); // the read may take long
     }
