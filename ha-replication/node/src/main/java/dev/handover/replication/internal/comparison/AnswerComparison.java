@@ -28,6 +28,13 @@ public final class AnswerComparison {
         /** Returns whether not even a snapshot lets the replica continue. */
         boolean hasStopped();
 
+        /** Notes how the state contradicts a record, with the remedy. An exception then ends the present batch. */
+        void contradicts(String how);
+
+        /** Returns that text; null if there is none, or a snapshot has replaced the state since. Any thread. */
+        @Nullable
+        String contradiction();
+
         /** Answers the reads that have waited for the first comparison. */
         void answerReads();
 
@@ -72,7 +79,7 @@ public final class AnswerComparison {
                 ? MachineRelease.ofApplication(machine, replica.node().options())
                 : MachineRelease.ofLibrary(machine);
         mark = release.mark();
-        outcomes = new Outcomes(replica, results, release);
+        outcomes = new Outcomes(replica, results, release, owner::contradicts);
         recorder = new OutcomeRecorder(replica, outcomes, mark, owner::hasEnded);
         clearance = new Clearance(replica, outcomes, ofApplication);
         timer = new ExchangeTimer(replica);
@@ -113,7 +120,8 @@ public final class AnswerComparison {
     public long applicableIndex() {
         RecordsAhead ahead = outcomes.ahead();
         long term = replica.standing().leadsSinceEpoch();
-        boolean decides = term != 0 && ahead.leaderEpoch() >= term || clearance.hasPassed() && ahead.leaderMark() == mark;
+        boolean decides =
+                term != 0 && ahead.leaderEpoch() >= term || clearance.hasPassed() && ahead.leaderMark() == mark;
         return decides ? Long.MAX_VALUE : ahead.decidedIndex();
     }
 
@@ -132,7 +140,8 @@ public final class AnswerComparison {
     /** Called after a batch was applied and answered. */
     public void applied() {
         clearance.releaseSnapshot(false);
-        if (results.index() - reportedIndex >= MAX_UNREPORTED || !clearance.hasPassed() && reportedIndex < recorder.barrierIndex()) {
+        if (results.index() - reportedIndex >= MAX_UNREPORTED
+                || !clearance.hasPassed() && reportedIndex < recorder.barrierIndex()) {
             exchange();
         }
     }
@@ -171,7 +180,7 @@ public final class AnswerComparison {
 
     /** On the event loop. */
     public void tick(long nowNanos, long appliedIndex) {
-        if (outcomes.difference() != null && replica.standing().role().leads()) {
+        if (owner.contradiction() != null && replica.standing().role().leads()) {
             timer.setHurried(true); // O5: it must hand over at once
         }
         if (timer.tick(nowNanos, appliedIndex, clearance.hasPassed())) {
@@ -185,7 +194,7 @@ public final class AnswerComparison {
     }
 
     private void exchange() {
-        String difference = outcomes.difference();
+        String difference = owner.contradiction();
         if (difference != null && !owner.hasStopped()) {
             awaitSnapshot(difference);
             return;

@@ -10,12 +10,12 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
  * Checks this replica's outcomes against the records in the log (O4), and writes the records while it leads (O1). On
- * the applier thread, except where noted.
+ * the applier thread.
  */
 public final class Outcomes {
     private static final Logger LOG = Loggers.of(Outcomes.class);
@@ -24,6 +24,7 @@ public final class Outcomes {
     private final ReplicaContext replica;
     private final Results results;
     private final MachineRelease release;
+    private final Consumer<String> onContradiction;
     private final RecordsAhead ahead = new RecordsAhead();
 
     /** The mark of the last applied barrier; 0 if that leader records nothing. */
@@ -46,9 +47,9 @@ public final class Outcomes {
     private boolean hasWarned;
     private boolean hasWarnedOfAnswers;
     private boolean hasChangedThePast;
-    private volatile @Nullable String difference;
 
-    Outcomes(ReplicaContext replica, Results results, MachineRelease release) {
+    Outcomes(ReplicaContext replica, Results results, MachineRelease release, Consumer<String> onContradiction) {
+        this.onContradiction = onContradiction;
         this.replica = replica;
         this.results = results;
         this.release = release;
@@ -69,7 +70,6 @@ public final class Outcomes {
         termMark = release.isOfApplication() ? mark : 0;
         checkedIndex = index;
         unansweredIndex = index;
-        difference = null;
         readAgain();
     }
 
@@ -159,7 +159,8 @@ public final class Outcomes {
         String dispute = release.dispute(
                 replica.self().node(), results.hasRejected(index), index, record.release(), record.leader());
         if (release.mustAgreeWith(record.release())) {
-            difference = dispute + record.release().remedy(replica.group(), true);
+            String difference = dispute + record.release().remedy(replica.group(), true);
+            onContradiction.accept(difference);
             throw new ReplicaFaultedException(difference);
         }
         hasChangedThePast |= release.accepts(record.release());
@@ -230,11 +231,6 @@ public final class Outcomes {
     /** Returns the last applied entry of a leader that recorded nothing; 0 if there is none. */
     long neverRecordedIndex() {
         return neverRecordedIndex;
-    }
-
-    /** Returns how the state contradicts a record, with the remedy; null if it does not. Any thread. */
-    public @Nullable String difference() {
-        return difference;
     }
 
     /** Returns whether an operator has let the state contradict a record, and no snapshot was requested since. */

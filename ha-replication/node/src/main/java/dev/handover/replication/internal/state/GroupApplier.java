@@ -142,9 +142,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
 
     private @Nullable ByteBuffer view;
     private final WaitingReads reads = new WaitingReads();
-    private @Nullable HandoverException stopped;
-    private boolean failed;
-    private volatile boolean isDismissed;
+    private volatile ApplierState state = ApplierState.APPLYING;
     private boolean warnedOfUnchecked;
     /** The entry on which the state machine threw an exception. */
     private volatile @Nullable SnapshotPosition failedOn;
@@ -236,7 +234,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
     }
 
     boolean hasFailed() {
-        return failed;
+        return state.hasFailed();
     }
 
     /** Restores the newest snapshot. This is the first task, and the progress of the following entries is logged. */
@@ -254,7 +252,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
                     newest.index(),
                     recovered.lastIndex());
         }
-        if (!failed) {
+        if (!hasFailed()) {
             owner.applied(appliedIndex, 0, new Answers(List.of(), List.of()));
         }
     }
@@ -266,22 +264,16 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
 
     /** O4: replaces a state that contradicts the log by a received snapshot, if that includes all it has applied. */
     public void installIfWrong(SnapshotPosition received) {
-        if (isWrong() && received.index() >= comparison.results().index()) {
+        if (state.isWrong() && received.index() >= comparison.results().index()) {
             install(received);
         }
     }
 
-    /** Returns whether the state contradicts the log, and waits for a snapshot. */
-    private boolean isWrong() {
-        return outcomes.difference() != null && stopped == null;
-    }
-
     /** Replaces the state by a snapshot that was received from the leader. */
     public void install(SnapshotPosition installed) {
-        if (hasEnded() && !isWrong() || installed.index() <= appliedIndex) {
+        if (hasEnded() && !state.isWrong() || installed.index() <= appliedIndex) {
             return;
         }
-        failed = false;
         restoreOrFail(
                 () -> {
                     SnapshotInfo info = restoring.find(installed);
@@ -292,7 +284,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
                     replica.publishSnapshotStep(HaEvent.SnapshotStep.INSTALLED, installed.index(), info.bytes(), "");
                 },
                 installed);
-        if (!failed) {
+        if (!hasFailed()) {
             owner.applied(installed.index(), 0, new Answers(List.of(), List.of()));
             answerReads();
             held.readAgain();
@@ -325,10 +317,11 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
     private void begin(Sessions restored, SnapshotPosition at) {
         // O4: a state that was wrong shows that this replica cannot replay what the snapshot replaces.
         OptionalLong needed =
-                isWrong() ? OptionalLong.empty() : SessionsCodec.neededIndexOf(restored, comparison.mark());
+                state.isWrong() ? OptionalLong.empty() : SessionsCodec.neededIndexOf(restored, comparison.mark());
         sessions = restored;
         comparison.results().restored(at.index());
         outcomes.restored(at.index(), SessionsCodec.markOf(restored));
+        state = state.restored();
         position = at;
         appliedIndex = at.index();
         snapshots.restored(at.index(), needed.orElse(at.index()));
@@ -341,7 +334,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
      */
     public void skip(SkippedEntries entries) {
         replica.node().applier().run(() -> {
-            if (failed || stopped != null) {
+            if (hasEnded()) {
                 return;
             }
             try {
@@ -404,7 +397,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
     }
 
     private void committed(List<LogEntry> entries, @Nullable Origin @Nullable [] waiting) {
-        if (hasEnded() && !isWrong()) {
+        if (hasEnded() && !state.isWrong()) {
             return;
         } else if (comparison.mark() == 0) {
             apply(entries, waiting, 0, entries.size());
@@ -467,7 +460,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
 
     /** Shows the new state to readers, and answers all callers. */
     private void endBatch(Answers answers, List<byte[]> results, Map<NodeId, List<Reply>> replies, long bytes) {
-        boolean isWhole = !failed;
+        boolean isWhole = !hasFailed();
         readableIndex = isWhole ? appliedIndex : -1;
         comparison.recorder().decided();
         send(replies);
@@ -478,15 +471,15 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
             logProgress(appliedIndex);
             snapshots.applied(bytes);
             comparison.applied();
-        } else if (isWrong()) {
+        } else if (state.isWrong()) {
             comparison.differs();
         }
     }
 
     /** Stops applying, because the state machine threw an exception on this entry, or has contradicted a record. */
     private void failOn(LogEntry entry, Throwable e) {
-        failed = true;
-        if (isWrong()) {
+        state = state.failed();
+        if (state.isWrong()) {
             return;
         }
         failedOn = new SnapshotPosition(entry.index(), entry.epoch(), entry.timestamp());
@@ -514,7 +507,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
 
     /** Stops instead of giving an empty answer. The caller repeats the command, and the next leader answers it. */
     private void failWithoutStateMachine(NodeId sender, LogEntry entry) {
-        failed = true;
+        state = state.failed();
         String reason = NoStateMachine.cannotAnswer(replica.group(), sender, entry.index());
         owner.applicationFailed(reason, new IllegalStateException(reason));
     }
@@ -684,35 +677,46 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
 
     @Override
     public boolean hasEnded() {
-        return failed || stopped != null;
+        return state.hasEnded();
     }
 
     @Override
     public boolean hasStopped() {
-        return stopped != null;
+        return state.stopReason() != null;
+    }
+
+    @Override
+    public void contradicts(String how) {
+        state = state.contradicted(how);
+    }
+
+    @Override
+    public @Nullable String contradiction() {
+        return state.contradiction();
     }
 
     @Override
     public void dismiss(String reason) {
-        isDismissed = true;
+        state = state.dismissed();
         owner.dismissed(reason);
         stop(new ReplicaFaultedException(replica.label() + " has stopped itself: " + reason));
-        failed = true;
+        state = state.failed();
     }
 
     /** Returns whether the state contradicts a record, or the states of the other replicas. Any thread. */
     public boolean isKnownToDiffer() {
-        return isDismissed || outcomes.difference() != null;
+        ApplierState now = state;
+        return now.isDismissed() || now.contradiction() != null;
     }
 
     /** Returns whether other replicas may later depend on the snapshots of this one. Any thread. */
     public boolean hasTrustedState() {
-        return !isDismissed && !comparison.clearance().isOnTrial();
+        return !state.isDismissed() && !comparison.clearance().isOnTrial();
     }
 
     /** Stops applying, and has the replica stop itself. */
     void fail(String reason, Throwable cause) {
-        failed = true;
+        state = state.failed();
         owner.applicationFailed(reason, cause);
     }
 
@@ -728,9 +732,10 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
 
     /** Answers the read as soon as everything up to the index is applied. */
     public void read(long index, ReadRequest<?> read) {
-        if (stopped != null) {
-            read.fail(stopped);
-        } else if (index <= appliedIndex && !failed && (index == 0 || comparison.clearance().hasPassed())) {
+        ApplierState now = state;
+        if (now.stopReason() != null) {
+            read.fail(now.stopReason());
+        } else if (index <= appliedIndex && !now.hasFailed() && (index == 0 || comparison.clearance().hasPassed())) {
             read.answer();
         } else {
             reads.add(index, read);
@@ -744,7 +749,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
 
     @Override
     public void answerReads() {
-        if (!failed && comparison.clearance().hasPassed()) {
+        if (!hasFailed() && comparison.clearance().hasPassed()) {
             reads.answerUpTo(appliedIndex);
         }
         localReads.applied();
@@ -753,7 +758,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
     /** Returns why nothing is applied or answered any longer; null while it is. */
     @Nullable
     HandoverException stopped() {
-        return stopped;
+        return state.stopReason();
     }
 
     /** Removes waiting reads that were answered otherwise. */
@@ -764,7 +769,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
     /** Stops applying and answering. */
     public void stop(HandoverException reason) {
         roles.leadership(0);
-        stopped = reason;
+        state = state.stopped(reason);
         readableIndex = -1;
         outbox.end();
         snapshots.stop();
