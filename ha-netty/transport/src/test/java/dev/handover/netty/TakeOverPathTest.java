@@ -25,19 +25,23 @@ class TakeOverPathTest {
                     List.of("suspectLeader", "consider", "mustWaitForOthers"));
 
     /** At both ends of it: before anybody suspects, and until the first answer. */
-    private static final Map<String, List<String>> ENDS = Map.of(
-            "dev.handover.netty.Hub", List.of("ended", "lost", "refused"),
-            "dev.handover.netty.Peer", List.of("lost"),
-            "dev.handover.netty.Dial", List.of("beginAfterLoss", "refused", "failed", "pauseAfter", "pauseFor"),
-            "dev.handover.replication.internal.state.GroupApplier",
-                    List.of("apply", "addAnswer", "addReply", "send", "give"),
-            "dev.handover.replication.internal.state.GroupApplier$Task", List.of("run"),
-            "dev.handover.replication.internal.replica.Replica", List.of("reply"),
-            "dev.handover.replication.internal.requests.Requests", List.of("received"),
-            "dev.handover.replication.internal.requests.ReplySender", List.of("send", "disconnected"),
-            "dev.handover.replication.internal.calls.PayloadPool", List.of("place", "next"),
-            "dev.handover.replication.internal.requests.PendingAnswers",
-                    List.of("forwarded", "drainTo", "refuse", "answer", "originOf", "flush"));
+    private static final Map<String, List<String>> ENDS = Map.ofEntries(
+            Map.entry("dev.handover.netty.Hub", List.of("ended", "lost", "refused")),
+            Map.entry("dev.handover.netty.Peer", List.of("lost")),
+            Map.entry(
+                    "dev.handover.netty.Dial",
+                    List.of("beginAfterLoss", "refused", "failed", "pauseAfter", "pauseFor")),
+            Map.entry("dev.handover.replication.internal.state.GroupApplier", List.of("apply", "give")),
+            Map.entry("dev.handover.replication.internal.state.BatchAnswers", List.of("addAnswer", "addReply", "send")),
+            Map.entry("dev.handover.replication.internal.state.CommandRunner", List.of("apply")),
+            Map.entry("dev.handover.replication.internal.state.GroupApplier$Task", List.of("run")),
+            Map.entry("dev.handover.replication.internal.replica.Replica", List.of("reply")),
+            Map.entry("dev.handover.replication.internal.requests.Requests", List.of("received")),
+            Map.entry("dev.handover.replication.internal.requests.ReplySender", List.of("send", "disconnected")),
+            Map.entry("dev.handover.replication.internal.calls.PayloadPool", List.of("place", "next")),
+            Map.entry(
+                    "dev.handover.replication.internal.requests.PendingAnswers",
+                    List.of("forwarded", "drainTo", "refuse", "answer", "originOf", "flush")));
 
     /** In the voters, and when a new leader answers its first command. */
     private static final Map<String, List<String>> FIRST_TIMES = Map.of(

@@ -165,7 +165,7 @@ public final class EffectExecutor {
         } else if (effect instanceof Effect.SendSnapshot send) {
             snapshots.send(send.to(), send.atLeast());
         } else if (effect instanceof Effect.InstallSnapshot install) {
-            applied.restores().add(() -> applied.install(install.position()));
+            applied.restores().add(() -> applied.loader().install(install.position()));
         } else if (effect instanceof Effect.WriteState state) {
             lineage = state.lineage();
         } else if (effect instanceof Effect.StatusChanged changed) {

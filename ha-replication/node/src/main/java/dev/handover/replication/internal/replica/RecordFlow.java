@@ -62,7 +62,7 @@ final class RecordFlow implements Consumer<List<Proposed>> {
             applied.later(() -> applied.held().readAhead(fetched.entries()));
             return true;
         } else if (event instanceof Event.SnapshotReceived received) {
-            applied.restores().add(() -> applied.installIfWrong(received.position()));
+            applied.restores().add(() -> applied.loader().installIfWrong(received.position()));
         } else if (event instanceof Event.Propose propose) { // only records arrive in this way
             add(propose.records());
             return true;

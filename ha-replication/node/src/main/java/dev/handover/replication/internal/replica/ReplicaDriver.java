@@ -195,7 +195,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
 
     public void start(List<NodeId> connected) {
         hasStarted = true;
-        applied.restores().add(() -> applied.start(replica.store().recovered()));
+        applied.restores().add(() -> applied.loader().start(replica.store().recovered()));
         node.loop().readClock();
         steps.step(new Event.Tick(nowNanos(), steps.timeMillis()));
         for (NodeId peer : connected) {

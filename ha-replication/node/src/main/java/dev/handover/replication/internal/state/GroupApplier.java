@@ -1,48 +1,32 @@
 package dev.handover.replication.internal.state;
 
-import dev.handover.CommandRejectedException;
 import dev.handover.HandoverException;
 import dev.handover.NodeId;
 import dev.handover.ReplicaFaultedException;
-import dev.handover.event.HaEvent;
 import dev.handover.internal.Environment;
 import dev.handover.logging.Loggers;
-import dev.handover.replication.Command;
-import dev.handover.replication.InPlaceStateMachine;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.HostedStateMachine;
-import dev.handover.replication.internal.UndecodableCommand;
-import dev.handover.replication.internal.calls.Copies;
-import dev.handover.replication.internal.calls.MarkedAnswer;
 import dev.handover.replication.internal.calls.Origin;
 import dev.handover.replication.internal.calls.Submission;
 import dev.handover.replication.internal.comparison.AnswerComparison;
 import dev.handover.replication.internal.comparison.Outcomes;
-import dev.handover.replication.internal.context.AnswerObserver;
 import dev.handover.replication.internal.context.ReadRequest;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.outbox.OutboxState;
 import dev.handover.replication.protocol.LogEntry;
 import dev.handover.replication.protocol.Message.Reply;
 import dev.handover.replication.protocol.Message.Status;
-import dev.handover.replication.protocol.PayloadMemory;
-import dev.handover.replication.protocol.RebuildAdvice;
-import dev.handover.replication.protocol.RecoveredReplica;
 import dev.handover.replication.protocol.Sessions;
 import dev.handover.replication.protocol.SnapshotPosition;
 import dev.handover.replication.recovery.SkippedEntries;
 import dev.handover.replication.site.Turns;
-import dev.handover.replication.storage.SnapshotInfo;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -109,19 +93,13 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
     private static final int SAY_MASK = 15;
 
     private static final Logger LOG = Loggers.of(GroupApplier.class);
-    private static final byte[] NOTHING = {};
-    private static final byte[] LEFT_OUT = MarkedAnswer.of(new CommandRejectedException(
-            "the command was rejected by an earlier leader, whose reason is not known here"));
 
     private final ReplicaContext replica;
     private final Owner owner;
     private final StateMachine stateMachine;
 
-    /** Whether the state machine is the library's, which neither changes a command nor reuses an answer's array. */
-    private final boolean isOwn;
-
     private final SnapshotTaker snapshots;
-    private final SnapshotRestorer restoring;
+    private final StateLoader loader;
     private final PendingRestores restores;
     private final LocalReads localReads;
     private final AnswerComparison comparison;
@@ -132,18 +110,12 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
     private final String release;
     private Sessions sessions = new Sessions();
     private SnapshotPosition position = SnapshotPosition.NONE;
-    /** Progress while the log that existed at the start is applied again; null after that. */
-    private SnapshotRestorer.@Nullable Progress catchingUp;
 
-    private final Function<LogEntry, byte[]> apply = this::apply;
+    private final CommandRunner commands;
     private final EntrySkipper skipper;
-    /** The memory from which a command was last read in place, and the buffer for it. */
-    private @Nullable PayloadMemory viewed;
 
-    private @Nullable ByteBuffer view;
     private final WaitingReads reads = new WaitingReads();
     private volatile ApplierState state = ApplierState.APPLYING;
-    private boolean warnedOfUnchecked;
     /** The entry on which the state machine threw an exception. */
     private volatile @Nullable SnapshotPosition failedOn;
 
@@ -156,7 +128,6 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
         this.replica = replica;
         this.owner = owner;
         this.stateMachine = stateMachine;
-        isOwn = stateMachine instanceof HostedStateMachine;
         outbox = new GroupOutbox(replica.label(), stateMachine, replica.node()::wallClockMillis);
         snapshots = new SnapshotTaker(replica, stateMachine, this);
         restores = new PendingRestores(replica.node().applier());
@@ -166,7 +137,8 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
         comparison = new AnswerComparison(replica, stateMachine, ofApplication, this);
         outcomes = comparison.outcomes();
         held = new HeldEntries(this, comparison);
-        restoring = new SnapshotRestorer(replica, stateMachine, outbox, outcomes.ahead());
+        loader = new StateLoader(replica, this, new SnapshotRestorer(replica, stateMachine, outbox, outcomes.ahead()));
+        commands = new CommandRunner(replica, stateMachine, outbox, comparison);
         skipper = new EntrySkipper(replica);
         roles = new RoleCallbacks(this, stateMachine, outbox);
         release = stateMachine.implementationVersion();
@@ -237,84 +209,29 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
         return state.hasFailed();
     }
 
-    /** Restores the newest snapshot. This is the first task, and the progress of the following entries is logged. */
-    public void start(RecoveredReplica recovered) {
-        OutboxState.appliesHere(replica.node().applier().thread());
-        SnapshotPosition newest = recovered.snapshot();
-        if (!newest.isNone()) {
-            restoreOrFail(() -> restoring.atStart(newest, this::begin, this::applyAgain), newest);
-            outcomes.readAgain(); // the log after the snapshot may not be committed
-        }
-        if (recovered.lastIndex() > newest.index()) {
-            catchingUp = new SnapshotRestorer.Progress(
-                    replica.environment(),
-                    replica.label() + " applies the log again: index",
-                    newest.index(),
-                    recovered.lastIndex());
-        }
-        if (!hasFailed()) {
-            owner.applied(appliedIndex, 0, new Answers(List.of(), List.of()));
-        }
-    }
-
-    /** Returns the queue through which {@link #start} and {@link #install} are called. Any thread. */
+    /** Returns the queue through which the {@link #loader} is called. Any thread. */
     public PendingRestores restores() {
         return restores;
     }
 
-    /** O4: replaces a state that contradicts the log by a received snapshot, if that includes all it has applied. */
-    public void installIfWrong(SnapshotPosition received) {
-        if (state.isWrong() && received.index() >= comparison.results().index()) {
-            install(received);
-        }
+    public StateLoader loader() {
+        return loader;
     }
 
-    /** Replaces the state by a snapshot that was received from the leader. */
-    public void install(SnapshotPosition installed) {
-        if (hasEnded() && !state.isWrong() || installed.index() <= appliedIndex) {
-            return;
-        }
-        restoreOrFail(
-                () -> {
-                    SnapshotInfo info = restoring.find(installed);
-                    if (stateMachine.unwrap() instanceof HostedStateMachine hosted) {
-                        hosted.checkRoomFor(info.bytes());
-                    }
-                    begin(restoring.restore(info, true), installed);
-                    replica.publishSnapshotStep(HaEvent.SnapshotStep.INSTALLED, installed.index(), info.bytes(), "");
-                },
-                installed);
-        if (!hasFailed()) {
-            owner.applied(installed.index(), 0, new Answers(List.of(), List.of()));
-            answerReads();
-            held.readAgain();
-            releaseHeld();
-        }
+    ApplierState state() {
+        return state;
     }
 
-    private interface Restore {
-        void run() throws IOException;
+    void setReadable(boolean isReadable) {
+        readableIndex = isReadable ? appliedIndex : -1;
     }
 
-    private void restoreOrFail(Restore restore, SnapshotPosition at) {
-        readableIndex = -1;
-        try {
-            restore.run();
-            readableIndex = appliedIndex;
-        } catch (ReplicaFaultedException refusal) {
-            fail(String.valueOf(refusal.getMessage()), refusal);
-        } catch (Throwable e) {
-            fail(
-                    "the state cannot be restored from the snapshot at index " + at.index() + ": " + e
-                            + ". If the state machine is at fault, such as a new release that cannot read what the old one wrote,"
-                            + " correct it and restart the process." + restoring.replayAdvice()
-                            + " If the snapshot is damaged: "
-                            + RebuildAdvice.of(replica.standing().configuration(), replica.self()),
-                    e);
-        }
+    void reportRestored() {
+        owner.applied(appliedIndex, 0, new Answers(List.of(), List.of()));
     }
 
-    private void begin(Sessions restored, SnapshotPosition at) {
+    /** Continues from a snapshot that the state machine has restored. */
+    void begin(Sessions restored, SnapshotPosition at) {
         // O4: a state that was wrong shows that this replica cannot replay what the snapshot replaces.
         OptionalLong needed =
                 state.isWrong() ? OptionalLong.empty() : SessionsCodec.neededIndexOf(restored, comparison.mark());
@@ -352,7 +269,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
         if (skipper.isSkipped(entry)) {
             result = skipper.skip(entry, sessions);
         } else {
-            result = sessions.apply(entry, apply);
+            result = sessions.apply(entry, commands);
             outbox.applied(entry);
         }
         outcomes.applied(entry);
@@ -376,7 +293,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
         }
     }
 
-    private void applyAgain(LogEntry entry) {
+    void applyAgain(LogEntry entry) {
         take(entry);
         if (entry.kind() == LogEntry.Kind.BARRIER) {
             record(entry);
@@ -431,7 +348,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
             last = entry;
             bytes += entry.size();
             if ((i & SAY_MASK) == SAY_MASK) {
-                logProgress(entry.index());
+                loader.logProgress(entry.index());
             }
             if (entry.kind() == LogEntry.Kind.BARRIER) {
                 record(entry);
@@ -440,15 +357,15 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
             }
             Origin origin = waiting == null ? null : waiting[i];
             if (origin instanceof Submission submission) {
-                addAnswer(submission, entry, result, answers, results);
+                BatchAnswers.addAnswer(submission, entry, result, answers, results);
             } else if (origin instanceof Origin.Sent sent && result != null) {
-                addAnswer(sent.submission(), entry, result, answers, results);
+                BatchAnswers.addAnswer(sent.submission(), entry, result, answers, results);
             } else if (origin instanceof Origin.Forwarded forwarded) {
                 if (stateMachine instanceof NoStateMachine && entry.kind() == LogEntry.Kind.COMMAND) {
                     failWithoutStateMachine(forwarded.node(), entry);
                     break;
                 }
-                addReply(forwarded, entry, result, replies);
+                BatchAnswers.addReply(forwarded, entry, result, replies);
             }
         }
         if (last != null) {
@@ -461,14 +378,14 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
     /** Shows the new state to readers, and answers all callers. */
     private void endBatch(Answers answers, List<byte[]> results, Map<NodeId, List<Reply>> replies, long bytes) {
         boolean isWhole = !hasFailed();
-        readableIndex = isWhole ? appliedIndex : -1;
+        setReadable(isWhole);
         comparison.recorder().decided();
-        send(replies);
+        BatchAnswers.send(replica, replies);
         give(answers, results, bytes, isWhole);
         roles.callOnLeaderIfDue();
         answerReads();
         if (isWhole) {
-            logProgress(appliedIndex);
+            loader.logProgress(appliedIndex);
             snapshots.applied(bytes);
             comparison.applied();
         } else if (state.isWrong()) {
@@ -483,26 +400,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
             return;
         }
         failedOn = new SnapshotPosition(entry.index(), entry.epoch(), entry.timestamp());
-        String skip = "ha-admin log skip --group " + replica.group() + " --index " + entry.index() + " "
-                + replica.node().toolOptions();
-        if (e.getCause() instanceof UndecodableCommand) {
-            owner.applicationFailed(
-                    "the entry at index " + entry.index() + " of epoch " + entry.epoch()
-                            + " is a command of another release: " + e.getMessage()
-                            + ". Start a release that can decode it. Only if no replica has applied it: " + skip,
-                    e);
-            return;
-        }
-        owner.applicationFailed(
-                "the state machine threw " + e + " on the entry at index " + entry.index() + " of epoch "
-                        + entry.epoch() + ". This replica's state is no longer known to be that of the others;"
-                        + " correct the state machine and restart the process: the log is applied again, from the "
-                        + "newest snapshot on."
-                        + " A command that cannot be carried out is refused with a CommandRejectedException, "
-                        + "which stops nothing."
-                        + " If every replica stops at this entry and the state machine cannot be corrected soon, "
-                        + "have the group skip it: " + skip,
-                e);
+        owner.applicationFailed(commands.describeFailure(entry, e), e);
     }
 
     /** Stops instead of giving an empty answer. The caller repeats the command, and the next leader answers it. */
@@ -510,46 +408,6 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
         state = state.failed();
         String reason = NoStateMachine.cannotAnswer(replica.group(), sender, entry.index());
         owner.applicationFailed(reason, new IllegalStateException(reason));
-    }
-
-    /** Adds the answer for a caller on this node. */
-    private static void addAnswer(
-            Submission submission,
-            LogEntry entry,
-            byte @Nullable [] result,
-            Answers answers,
-            List<byte[]> resultsOfGiven) {
-        if (result != null && entry.kind() == LogEntry.Kind.COMMAND) {
-            answers.given.add(submission);
-            resultsOfGiven.add(result);
-        } else {
-            answers.others.add(new Ended(submission, statusOf(result), entry.index()));
-        }
-    }
-
-    /** Encodes the id of a session as the result of the command that opened it. */
-    public static byte[] resultOfOpening(long sessionId) {
-        return ByteBuffer.allocate(Long.BYTES).putLong(sessionId).array();
-    }
-
-    /** Adds the answer for a caller on another node. */
-    private static void addReply(
-            Origin.Forwarded forwarded, LogEntry entry, byte @Nullable [] result, Map<NodeId, List<Reply>> replies) {
-        byte[] told = entry.kind() == LogEntry.Kind.OPEN_SESSION
-                ? resultOfOpening(entry.index())
-                : result == null ? NOTHING : result;
-        List<Reply> ofNode = replies.get(forwarded.node());
-        if (ofNode == null) {
-            ofNode = new ArrayList<>();
-            replies.put(forwarded.node(), ofNode);
-        }
-        ofNode.add(reply(forwarded, statusOf(result), told, entry.index()));
-    }
-
-    private void send(Map<NodeId, List<Reply>> replies) {
-        for (Map.Entry<NodeId, List<Reply>> ofNode : replies.entrySet()) {
-            replica.reply(ofNode.getKey(), ofNode.getValue());
-        }
     }
 
     /**
@@ -566,113 +424,6 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
         if (isWhole && !notifyFirst) {
             owner.applied(appliedIndex, bytes, answers);
         }
-    }
-
-    private static Reply reply(Origin.Forwarded to, Status status, byte[] told, long index) {
-        if (MarkedAnswer.isMarked(told) && !MarkedAnswer.isUnderstoodBy(to.tag())) {
-            return MarkedAnswer.rejection(told) == null
-                    ? new Reply(to.tag(), status, MarkedAnswer.answer(told), index)
-                    : new Reply(to.tag(), Status.OVERLOADED, NOTHING); // older releases know no other answer for this
-        }
-        return new Reply(to.tag(), status, told, index);
-    }
-
-    private static Status statusOf(byte @Nullable [] result) {
-        return result == null ? Status.SESSION_EXPIRED : Status.APPLIED;
-    }
-
-    private void logProgress(long index) {
-        SnapshotRestorer.Progress progress = catchingUp;
-        if (progress != null) {
-            if (index >= progress.target()) {
-                catchingUp = null;
-            } else {
-                progress.at(index);
-            }
-        }
-    }
-
-    /**
-     * Applies a command to the state machine. A rejection is returned as an answer; all other exceptions are thrown.
-     */
-    private byte[] apply(LogEntry entry) {
-        if (outcomes.isRejected(entry.index())) { // O3: its session keeps this answer, so a repetition is not applied
-            observe(entry, null);
-            return LEFT_OUT;
-        }
-        outbox.applies(entry);
-        byte[] result;
-        try {
-            result = stateMachine instanceof InPlaceStateMachine inPlace
-                    ? inPlace.apply(entry.index(), entry.epoch(), entry.timestamp(), view(entry))
-                    : stateMachine.apply(new Command(
-                            entry.index(),
-                            entry.epoch(),
-                            entry.timestamp(),
-                            isOwn ? entry.payload() : Copies.payloadOf(entry)));
-        } catch (CommandRejectedException rejection) {
-            if (rejection.getCause() instanceof UndecodableCommand) {
-                if (entry.sequence() >= UndecodableCommand.FIRST_CHECKED_SEQUENCE) {
-                    throw rejection;
-                }
-                warnOfUnchecked(entry);
-            }
-            comparison.results().rejected();
-            if (comparison.mark() != 0) {
-                comparison.results().checkUnchanged();
-            }
-            outbox.takeBack();
-            observe(entry, null);
-            return MarkedAnswer.of(rejection);
-        } finally {
-            replica.node().applier().step();
-        }
-        if (result == null) { // possible: applications need not check for null
-            throw new IllegalStateException("StateMachine.apply returned null; return an empty array for nothing");
-        }
-        comparison.results().answered(result);
-        outbox.keep(comparison.results());
-        byte[] own = isOwn ? result : Copies.of(result); // kept for repeated commands
-        observe(entry, own);
-        return MarkedAnswer.of(own);
-    }
-
-    private void warnOfUnchecked(LogEntry entry) {
-        if (!warnedOfUnchecked) {
-            warnedOfUnchecked = true;
-            LOG.warn(
-                    "{} cannot decode the command at index {}, and rejects it, because its sender did not check it. If"
-                            + " another release of the application has applied it, give up this copy. This is logged once",
-                    replica.label(),
-                    entry.index());
-        }
-    }
-
-    private void observe(LogEntry command, byte @Nullable [] answer) {
-        AnswerObserver observer = replica.node().answerObserver();
-        if (observer != null) {
-            observer.applied(replica.group(), command, answer, stateMachine);
-        }
-    }
-
-    /** Returns the payload as a read-only buffer, from position to limit. It is valid until the next call. */
-    private ByteBuffer view(LogEntry entry) {
-        PayloadMemory memory = entry.memory();
-        if (memory == null) {
-            return ByteBuffer.wrap(entry.payload()).asReadOnlyBuffer();
-        }
-        byte[] array = memory.bytes(); // throws an exception if the memory was released
-        ByteBuffer whole = view;
-        if (whole == null || viewed != memory) {
-            whole = ByteBuffer.wrap(array).asReadOnlyBuffer();
-            view = whole;
-            viewed = memory;
-        }
-        int begin = entry.payloadOffset();
-        return whole.clear()
-                .order(ByteOrder.BIG_ENDIAN)
-                .limit(begin + entry.payloadLength())
-                .position(begin);
     }
 
     @Override
@@ -735,7 +486,9 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
         ApplierState now = state;
         if (now.stopReason() != null) {
             read.fail(now.stopReason());
-        } else if (index <= appliedIndex && !now.hasFailed() && (index == 0 || comparison.clearance().hasPassed())) {
+        } else if (index <= appliedIndex
+                && !now.hasFailed()
+                && (index == 0 || comparison.clearance().hasPassed())) {
             read.answer();
         } else {
             reads.add(index, read);

@@ -9,7 +9,7 @@ import dev.handover.internal.ManagedThread;
 import dev.handover.replication.internal.calls.Admission;
 import dev.handover.replication.internal.calls.Applier;
 import dev.handover.replication.internal.requests.LongMap;
-import dev.handover.replication.internal.state.GroupApplier;
+import dev.handover.replication.internal.state.BatchAnswers;
 import dev.handover.replication.protocol.ProtocolOptions;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -283,7 +283,7 @@ class QueuesTest {
     void shouldGiveEverySessionIdBack() {
         for (long id :
                 new long[] {1, 86_400_001, Long.MAX_VALUE}) { // found: ids above a day's milliseconds were refused
-            assertThat(java.nio.ByteBuffer.wrap(GroupApplier.resultOfOpening(id))
+            assertThat(java.nio.ByteBuffer.wrap(BatchAnswers.resultOfOpening(id))
                             .getLong())
                     .isEqualTo(id);
         }
