@@ -93,6 +93,12 @@ public sealed interface Event {
     }
 
     /**
+     * Records of outcomes (O1) that are appended without commands. No limit applies to them, and no effect answers
+     * them. To save their commit, pass them with the next {@link Propose} instead.
+     */
+    record ProposeRecords(List<? extends Proposed> records) implements Event {}
+
+    /**
      * Reads that may be answered under a lease (R16). {@link Effect.ReadLeased} answers each of them. If there is no
      * lease, or a follower has entries that it does not know to be committed (R30), they are answered like {@link
      * Read}.

@@ -166,7 +166,9 @@ public final class ReplicaProtocol {
         if (event instanceof Event.Received received) {
             peers.received(received.from(), received.message());
         } else if (event instanceof Event.Propose propose) {
-            propose(propose);
+            propose(propose.proposals(), propose.records());
+        } else if (event instanceof Event.ProposeRecords propose) {
+            propose(List.of(), propose.records());
         } else if (event instanceof Event.Persisted persisted) {
             persisted(persisted.writeId());
         } else if (event instanceof Event.Applied applied) {
@@ -294,12 +296,12 @@ public final class ReplicaProtocol {
 
     // ---- work
 
-    private void propose(Event.Propose event) {
+    private void propose(List<? extends Proposed> commands, List<? extends Proposed> records) {
         LeaderRole leading = roles.leading();
         if (leading != null) {
-            leading.propose(event.proposals(), event.records());
-        } else if (!event.proposals().isEmpty()) {
-            state.effects.add(new Effect.Rejected(event.proposals(), Effect.Rejection.NOT_LEADER));
+            leading.propose(commands, records);
+        } else if (!commands.isEmpty()) {
+            state.effects.add(new Effect.Rejected(commands, Effect.Rejection.NOT_LEADER));
         }
     }
 

@@ -219,7 +219,7 @@ public final class Outcomes {
             long last = Math.min(lastCommandIndex, first + ComparisonMessage.MAX_ENTRIES - 1);
             OutcomeRecord record = new OutcomeRecord(
                     first, last, sum(first, last), replica.self().node(), release, results.rejections(first, last));
-            replica.post(new Event.Propose(List.of(), List.of(record.propose(term))));
+            replica.post(new Event.ProposeRecords(List.of(record.propose(term))));
             proposedIndex = last;
         }
     }

@@ -63,7 +63,7 @@ final class RecordFlow implements Consumer<List<Proposed>> {
             return true;
         } else if (event instanceof Event.SnapshotReceived received) {
             applied.restores().add(() -> applied.loader().installIfWrong(received.position()));
-        } else if (event instanceof Event.Propose propose) { // only records arrive in this way
+        } else if (event instanceof Event.ProposeRecords propose) { // they may wait for the next batch
             add(propose.records());
             return true;
         }
@@ -99,11 +99,12 @@ final class RecordFlow implements Consumer<List<Proposed>> {
         if (waiting.isEmpty()) {
             return;
         }
-        boolean mayWait = applied.comparison().recorder().recordsEachBatch() && !core.isLeaving() && gate() == SiteLink.Gate.OPEN;
+        boolean mayWait =
+                applied.comparison().recorder().recordsEachBatch() && !core.isLeaving() && gate() == SiteLink.Gate.OPEN;
         if (mayWait && (expectsBatch || gathers) && loop.nowNanos() - dueNanos < 0) {
             loop.touchAt(replica.driver(), dueNanos);
         } else {
-            steps.ask(new Event.Propose(List.of(), takeWaiting()));
+            steps.ask(new Event.ProposeRecords(takeWaiting()));
         }
     }
 
@@ -120,7 +121,9 @@ final class RecordFlow implements Consumer<List<Proposed>> {
 
     /** Called after the effects of the core were executed. */
     void flushed(EffectExecutor effects) {
-        applied.comparison().recorder().hurry(core.lacksRecord() && (core.isLeaving() || gate() == SiteLink.Gate.DRAINING));
+        applied.comparison()
+                .recorder()
+                .hurry(core.lacksRecord() && (core.isLeaving() || gate() == SiteLink.Gate.DRAINING));
         long index = applied.held().awaitedIndex();
         Event.Obstacle now = applied.isKnownToDiffer()
                 ? Event.Obstacle.WRONG_STATE
