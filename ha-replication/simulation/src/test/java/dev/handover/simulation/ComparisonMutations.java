@@ -13,7 +13,7 @@ final class ComparisonMutations {
     static final List<NodeMutation> ALL = List.of(
             life("o1-records-come-late", COMPARISON, "recorder.record(); // not if", "// not if"),
             of("o2-transfer-without-record", TRANSFER, "if (hasLastRecord(leading, best))", "if (true)"),
-            life("o2-stop-without-record", "LeaderRole", "&& !lacksRecord())", ")"),
+            life("o2-stop-without-record", "LeaderRole", "&& !appends.lacksRecord())", ")"),
             life(
                     "o3-rejected-is-applied",
                     OUTCOMES,
@@ -22,7 +22,11 @@ final class ComparisonMutations {
             of("o3-other-build-applies-at-once", COMPARISON, "&& ahead.leaderMark() == mark", ""),
             life("o3-log-is-not-read-ahead", "RecordFlow", "core.isApplierFull()", "false"),
             life("o4-difference-is-ignored", OUTCOMES, "if (release.mustAgreeWith(record.release()))", "if (false)"),
-            of("o4-snapshot-is-not-taken", "StateLoader", "if (applier.state().isWrong() && received", "if (false && received"),
+            of(
+                    "o4-snapshot-is-not-taken",
+                    "StateLoader",
+                    "if (applier.state().isWrong() && received",
+                    "if (false && received"),
             of("o5-ready-before-the-check", "Clearance", "hasPassed = !ofApplication", "hasPassed = true"),
             of("o8-start-is-not-archived", "Repair", "source.startingSnapshot()", "0"),
             of("o8-start-is-not-passed-on", "SnapshotTaker", "askers.isEmpty() ? neededIndex : position.index()", "0"),

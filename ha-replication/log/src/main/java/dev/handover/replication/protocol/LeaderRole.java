@@ -6,28 +6,21 @@ import dev.handover.ReplicaId;
 import dev.handover.Role;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.replication.protocol.internal.state.InvariantViolation;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One uninterrupted leadership, across all epochs that its changes of the in-sync set create. Handles commands and
- * the messages of the other replicas. {@link LeaderReads} answers its reads.
+ * One uninterrupted leadership, across all epochs that its changes of the in-sync set create. Decides whether commands
+ * are accepted, and drives commits and changes of the configuration. {@link LeaderAppends} appends the commands, {@link
+ * LeaderReads} answers reads, and {@link FollowerContacts} notes what the other replicas report.
  */
 final class LeaderRole {
-    /**
-     * Followers learn of a commit with the next entries. A follower to which nothing was sent for this time gets a
-     * separate message.
-     */
-    private static final long COMMIT_NEWS_NANOS = 2_000_000;
 
     private final ReplicaState state;
     private final ConfigurationAgent agent;
     private final GroupView group;
     private final Map<ReplicaId, FollowerProgress> followers;
-    private final LogClock clock;
     private final ReadConfirmation rounds;
     private final LeaderReads reads;
     private final SnapshotFeed feed;
@@ -40,21 +33,15 @@ final class LeaderRole {
     private final CatchUpThrottle catchUpThrottle;
     private final Quiescence quiescence;
     private final JobTenure tenure;
+    private final LeaderAppends appends;
+    private final Heartbeats heartbeats;
+    private final FollowerContacts contacts;
     /** R26: gets what this log lacks; null after the barrier was appended. */
     private @Nullable TailRecovery recovery;
 
     private boolean epochWasDurable;
     private long epochSinceNanos;
-    /** The commit index at the last {@link #announceCommit} that found a new one, and its time. */
-    private long announcedIndex;
-
-    private long announcedNanos = Long.MIN_VALUE / 2;
     private long drainDeadlineNanos = Long.MAX_VALUE;
-
-    // O2: the last command of this leadership, the last command that has a record, and the index of that record.
-    private long commandIndex;
-    private long recordedIndex;
-    private long recordIndex;
 
     /**
      * Begins to lead. The whole local log counts, and the barrier is appended after it (R9). With a spare member, the
@@ -66,7 +53,6 @@ final class LeaderRole {
         Configuration configuration = won.configuration();
         group = new GroupView(state, configuration);
         followers = group.followers;
-        clock = new LogClock(state);
         rounds = new ReadConfirmation(state);
         feed = new SnapshotFeed(state, followers);
         policy = new InSyncPolicy(state);
@@ -79,6 +65,9 @@ final class LeaderRole {
         catchUpThrottle = new CatchUpThrottle(state, policy, selection);
         quiescence = new Quiescence(state, agent);
         tenure = new JobTenure(state, group, quorum, policy);
+        appends = new LeaderAppends(state, group, quorum, shipping, catchUpThrottle);
+        heartbeats = new Heartbeats(state, group, shipping);
+        contacts = new FollowerContacts(state, group, policy, selection, shipping, quorum, tenure, quiescence, reads);
         epochSinceNanos = state.now;
         state.rememberEpoch(
                 configuration.epoch(), configuration.lineage()); // R2: before the barrier, and before anything is sent
@@ -91,19 +80,8 @@ final class LeaderRole {
             }
             recovery = new TailRecovery(state, agent, configuration);
         } else {
-            appendBarrier();
+            appends.appendBarrier();
         }
-    }
-
-    private void appendBarrier() {
-        Configuration configuration = group.configuration;
-        long barrierIndex = state.log.lastIndex() + 1;
-        quorum.begins(barrierIndex);
-        long timestamp = clock.timestamp(); // R19: log time never decreases
-        state.log.append(List.of(LogEntry.barrier(
-                        barrierIndex, configuration.epoch(), timestamp, FeatureLevels.barrierPayload(configuration))
-                .withMark(state.outcomes.mark())));
-        shipping.begin();
     }
 
     /** R26: a member helps no earlier leader any more, and shows the end of its log. */
@@ -112,12 +90,12 @@ final class LeaderRole {
         if (promise.epoch() != group.configuration.epoch() || !group.configuration.isInSync(from)) {
             return;
         }
-        noteContact(from);
+        contacts.noteContact(from);
         quorum.promised(state.now + promise.grantedNanos());
         TailRecovery running = recovery;
         if (running != null && running.completedBy(from, promise)) {
             recovery = null;
-            appendBarrier();
+            appends.appendBarrier();
             epochWasDurable = false;
             persisted();
         }
@@ -195,44 +173,6 @@ final class LeaderRole {
         return quorum.isServing() && drainDeadlineNanos == Long.MAX_VALUE;
     }
 
-    List<FollowerStatus> followerStatus() {
-        List<FollowerStatus> all = new ArrayList<>(followers.size());
-        for (FollowerProgress follower : followers.values()) {
-            all.add(new FollowerStatus(
-                    follower.id,
-                    group.configuration.isInSync(follower.id),
-                    state.reachable(follower.id),
-                    follower.match,
-                    state.now - follower.lastHeardNanos,
-                    selection.isUpToDate(follower)));
-        }
-        return all;
-    }
-
-    /**
-     * Returns the nodes for which commits wait at present, with the reason: members that have gone and are not removed
-     * yet, or this node because of its disk.
-     */
-    Map<NodeId, String> awaited() {
-        Map<NodeId, String> awaited = new TreeMap<>();
-        for (ReplicaId member : quorum.members()) {
-            FollowerProgress follower = followers.get(member);
-            String why = follower == null ? "not connected" : policy.whyAwaited(follower);
-            if (why != null) {
-                awaited.put(member.node(), why);
-            }
-        }
-        if (recovery != null // R26: no removal would help
-                || awaited.size() == 1
-                        && !quorum.needs(awaited.keySet().iterator().next())) {
-            awaited.clear();
-        }
-        if (state.disk.standsStill()) {
-            awaited.put(state.self.node(), "its disk completes no write");
-        }
-        return awaited;
-    }
-
     /** Returns an index beyond which no replica has committed anything; 0 before the barrier is committed. */
     long servedIndex() {
         return quorum.isServing() ? quorum.highestCommit() : 0;
@@ -261,6 +201,10 @@ final class LeaderRole {
 
     // ---- commands
 
+    LeaderAppends appends() {
+        return appends;
+    }
+
     /** Returns whether new commands should wait for a replica that catches up (R24), or for the barrier (R26). */
     boolean asksToWait() {
         return drainDeadlineNanos == Long.MAX_VALUE
@@ -269,21 +213,11 @@ final class LeaderRole {
                         : catchUpThrottle.asksToWait());
     }
 
-    /** O2: returns whether commands of this leadership have no record of their outcomes in the log. */
-    boolean lacksRecord() {
-        return state.records() && commandIndex > recordedIndex;
-    }
-
-    /** O2: returns whether the last record is committed, and that replica has it. */
-    boolean isRecordedOn(FollowerProgress heir) {
-        return !lacksRecord() && Math.min(state.commitIndex, heir.match) >= recordIndex;
-    }
-
     /** O1: records pass all limits, because the callers of their commands already have their answers. */
     void propose(List<? extends Proposed> commands, List<? extends Proposed> records) {
         Effect.Rejection rejection = commands.isEmpty() ? null : whyRejected();
         if (rejection == null && recovery == null) {
-            append(records, commands);
+            appends.append(records, commands);
         } else if (rejection != null) {
             state.effects.add(new Effect.Rejected(commands, rejection));
             propose(List.of(), records);
@@ -299,55 +233,6 @@ final class LeaderRole {
         return quorum.uncommittedBytes() > state.options.maxUncommittedBytes() ? Effect.Rejection.OVERLOADED : null;
     }
 
-    /** Appends both lists as one batch, which costs one write to each disk and to the database. */
-    private void append(List<? extends Proposed> records, List<? extends Proposed> commands) {
-        int count = records.size() + commands.size();
-        if (count == 0) {
-            return;
-        }
-        long first = state.log.lastIndex() + 1;
-        long timestamp = clock.timestamp(); // R19: log time never decreases
-        List<LogEntry> entries = new ArrayList<>(count);
-        long bytes = 0;
-        LogEntry last = null;
-        for (int i = 0; i < count; i++) {
-            Proposed proposal = i < records.size() ? records.get(i) : commands.get(i - records.size());
-            last = LogEntry.after(last, first + i, group.configuration.epoch(), timestamp, proposal);
-            entries.add(last);
-            bytes += last.size();
-            if (last.isCommand()) {
-                commandIndex = last.index();
-            } else if (last.isOutcomeRecord()) {
-                recordIndex = last.index();
-                recordedIndex = last.sequence();
-            }
-        }
-        state.log.append(entries);
-        state.leases.demanded();
-        quorum.appended(bytes);
-        catchUpThrottle.appended(count);
-        if (!commands.isEmpty()) {
-            state.effects.add(new Effect.Accepted(commands, first + records.size(), group.configuration.epoch()));
-        }
-        shipping.appended(bytes);
-    }
-
-    /** R29: a caller on that node waits until its replica has applied everything that was appended so far. */
-    void awaitedOn(NodeId node) {
-        shipping.awaitedOn(node, state.log.lastIndex());
-    }
-
-    /** R33: callers on these nodes wait for the last entries. */
-    void acknowledgeTo(List<NodeId> nodes) {
-        boolean isDirect = !state.lent.haveEnded(state.now) && !state.isStopping() && quorum.acknowledgeTo(nodes);
-        for (NodeId node : nodes) {
-            ReplicaId id = state.heard.get(node);
-            if (!isDirect || id == null || !state.lent.holders().contains(id)) {
-                awaitedOn(node);
-            }
-        }
-    }
-
     // ---- replication
 
     /** Returns the feed of snapshots for replicas that need entries which the log no longer contains. */
@@ -360,7 +245,7 @@ final class LeaderRole {
     }
 
     void acknowledged(ReplicaId from, Message.Ack ack) {
-        FollowerProgress follower = noteContact(from);
+        FollowerProgress follower = contacts.noteContact(from);
         if (follower == null || ack.epoch() != group.configuration.epoch()) { // R4: exact epoch, exact identity
             return;
         }
@@ -379,7 +264,7 @@ final class LeaderRole {
     }
 
     void mismatch(ReplicaId from, Message.Mismatch mismatch) {
-        FollowerProgress follower = noteContact(from);
+        FollowerProgress follower = contacts.noteContact(from);
         if (follower == null || mismatch.epoch() != group.configuration.epoch()) {
             return;
         }
@@ -398,7 +283,7 @@ final class LeaderRole {
     }
 
     void supports(ReplicaId from, Message.Supports supports) {
-        FollowerProgress follower = noteContact(from);
+        FollowerProgress follower = contacts.noteContact(from);
         if (follower != null && supports.epoch() == group.configuration.epoch()) {
             follower.featureLevel = Math.max(follower.featureLevel, supports.featureLevel());
             if (supports.featureLevel() >= FeatureLevels.SHARED_STATE) {
@@ -412,50 +297,6 @@ final class LeaderRole {
     void requestLevel() {
         configurationChanges.levelRequested();
         changeConfiguration();
-    }
-
-    /** R28: the replica knows commits without the slowest member, and wants them. */
-    void wantsSpare(ReplicaId from, Message.WantsSpare message) {
-        FollowerProgress follower = noteContact(from);
-        if (follower != null && message.epoch() == group.configuration.epoch()) {
-            follower.wantsSpare = true;
-        }
-    }
-
-    /** R15: the replica has no room on its disk and should not lead. */
-    void lacksRoom(ReplicaId from, Message.LacksRoom message) {
-        FollowerProgress follower = noteContact(from);
-        if (follower != null && message.epoch() == group.configuration.epoch()) {
-            follower.lacksRoom(true);
-        }
-    }
-
-    /** A replica reports its position: a member that has returned, or a learner. */
-    void join(ReplicaId from, Message.Join join) {
-        if (group.configuration.isRemoved(from.node())) { // R22: a removed node gets no entries
-            return;
-        }
-        FollowerProgress follower =
-                followers.computeIfAbsent(from, id -> new FollowerProgress(id, state.log.lastIndex() + 1, state.now));
-        policy.clearIsolationSuspicion();
-        follower.wake(state.now, state.now); // R21: a resting replica would not send this
-        follower.lastHeardNanos = state.now;
-        follower.refused = false;
-        follower.goodbye = false;
-        follower.featureLevel = join.featureLevel();
-        follower.learner = join.learner();
-        selection.applyLimit();
-        tenure.requestFrom(follower);
-        shipping.joined(follower, join);
-    }
-
-    private @Nullable FollowerProgress noteContact(ReplicaId from) {
-        FollowerProgress follower = followers.get(from);
-        if (follower != null) {
-            policy.clearIsolationSuspicion();
-            follower.onMessage(state.now, state.options);
-        }
-        return follower;
     }
 
     void persisted() {
@@ -482,30 +323,9 @@ final class LeaderRole {
         return reads;
     }
 
-    void leaseGranted(ReplicaId from, Message.LeaseGranted answer) {
-        FollowerProgress follower = noteContact(from);
-        if (follower != null && answer.epoch() == group.configuration.epoch()) { // R16: exact epoch, exact identity
-            follower.granted(answer.sentNanos());
-        } else if (follower != null && Pledges.lengthOf(answer) > 0) {
-            tenure.pledged(follower, answer.sentNanos(), Pledges.lengthOf(answer));
-        }
-    }
-
     /** R32: returns until when no other replica can begin the job. */
     long jobUntilNanos() {
         return isServing() ? tenure.untilNanos() : Long.MIN_VALUE;
-    }
-
-    /** R30: a follower has given a firm grant, and asks for a lease of its own. */
-    void leaseWanted(ReplicaId from, Message.LeaseWanted wish) {
-        FollowerProgress follower = noteContact(from);
-        if (follower != null && wish.epoch() == group.configuration.epoch()) {
-            follower.firmNanos = Math.max(follower.firmNanos, wish.sentNanos());
-            // R21: without ticks, a follower does not notice when its clocks jump
-            if (state.options.leases().followers() && !follower.resting && reads.lease() != null) {
-                quorum.lendTo(follower, wish.requestId());
-            }
-        }
     }
 
     /** Commits may have waited for a lease that was returned (R30), or for a pledge that has ended (R32). */
@@ -514,6 +334,10 @@ final class LeaderRole {
     }
 
     // ---- members
+
+    FollowerContacts contacts() {
+        return contacts;
+    }
 
     void connected(NodeId node) {
         for (FollowerProgress follower : followers.values()) {
@@ -528,14 +352,6 @@ final class LeaderRole {
         if (recovery != null) {
             recovery.connected(node);
         }
-    }
-
-    void disconnected(NodeId node) {
-        tenure.disconnected(node); // R32: a pledge may end with its connection
-        unvouched(node, state.now);
-        followers
-                .values()
-                .removeIf(f -> f.id.node().equals(node) && !quorum.members().contains(f.id));
     }
 
     void refused(NodeId node) {
@@ -570,6 +386,10 @@ final class LeaderRole {
 
     // ---- time
 
+    Heartbeats heartbeats() {
+        return heartbeats;
+    }
+
     void tick(boolean paused) {
         if (paused) {
             policy.clearIsolationSuspicion();
@@ -591,11 +411,7 @@ final class LeaderRole {
             if (!follower.resting && state.now - follower.lastHeardNanos > state.options.quietNanos()) {
                 state.detector.missed(follower.id.node(), follower.lastHeardNanos);
             }
-            long silentNanos = state.now - follower.lastSentNanos;
-            boolean commitNews = follower.sentCommit < state.commitIndex
-                    && silentNanos >= COMMIT_NEWS_NANOS
-                    && !shipping.getsBatches(follower);
-            if (!follower.resting && (commitNews || isHeartbeatDue(follower))) {
+            if (!follower.resting && heartbeats.isDue(follower)) {
                 shipping.heartbeat(follower);
                 if (mayRest() && (group.configuration.isInSync(follower.id) || selection.standsBy(follower))) {
                     quiescence.ask(follower, group.configuration.epoch());
@@ -616,14 +432,6 @@ final class LeaderRole {
         quorum.recheckReads();
         changeConfiguration();
         catchUpThrottle.follow(group.configuration, followers.values());
-    }
-
-    /** R34: all groups send their heartbeats to a slow node at the same moments, so that it decrypts one packet. */
-    private boolean isHeartbeatDue(FollowerProgress follower) {
-        long interval = state.intervalNanos(follower.id.node());
-        return interval == state.options.heartbeatNanos()
-                ? state.now - follower.lastSentNanos >= interval
-                : Math.floorDiv(state.now, interval) != Math.floorDiv(follower.lastSentNanos, interval);
     }
 
     // ---- quiescence (R21)
@@ -656,28 +464,6 @@ final class LeaderRole {
         return mayRest();
     }
 
-    /** Returns the nodes whose followers rest. */
-    List<NodeId> restsWith() {
-        return quiescence.with(followers.values());
-    }
-
-    void resting(ReplicaId from, Message.Resting answer) {
-        FollowerProgress follower = noteContact(from);
-        if (follower != null && answer.epoch() == group.configuration.epoch()) {
-            follower.lacksRoom(false); // otherwise it would not rest
-            quiescence.answered(follower, answer);
-        }
-    }
-
-    /** Ends the rest of the followers on that node, unless their pledges cover its silence. */
-    void unvouched(NodeId node, long heardNanos) {
-        for (FollowerProgress follower : followers.values()) {
-            if (follower.id.node().equals(node)) {
-                quiescence.unvouched(follower, heardNanos);
-            }
-        }
-    }
-
     // ---- end
 
     void drain() {
@@ -705,41 +491,12 @@ final class LeaderRole {
         }
         boolean committed = state.commitIndex == state.log.lastIndex();
         boolean applied = state.apply.appliedIndex() >= state.commitIndex; // more only after E3
-        if (committed && applied && !lacksRecord()) {
+        if (committed && applied && !appends.lacksRecord()) {
             return "everything up to " + state.commitIndex + " is committed on " + group.configuration.inSync();
         }
         return state.now >= drainDeadlineNanos
                 ? "stopped with entries " + (state.commitIndex + 1) + " to " + state.log.lastIndex() + " uncommitted"
                 : null;
-    }
-
-    /**
-     * Sends the commit index. A spare member cannot take over alone, so this may be its last chance to learn of an
-     * entry at which the state machines of the others stop.
-     */
-    void sendCommitIndex() {
-        if (group.configuration.commitsWithoutOne()) {
-            followers.values().forEach(shipping::heartbeat);
-        }
-    }
-
-    /** Sends the commit index now to each follower that would otherwise get it with a tick. */
-    void announceCommit() {
-        if (announcedIndex == state.commitIndex) {
-            return;
-        }
-        boolean isBusy = state.now - announcedNanos < COMMIT_NEWS_NANOS; // the next entries will probably carry it
-        announcedIndex = state.commitIndex;
-        announcedNanos = state.now;
-        for (FollowerProgress follower : followers.values()) {
-            if (follower.sentCommit < state.commitIndex
-                    && (!isBusy || follower.sentCommit < follower.awaitedIndex)
-                    && !follower.resting
-                    && !follower.probing
-                    && !shipping.getsBatches(follower)) {
-                shipping.heartbeat(follower);
-            }
-        }
     }
 
     void sayGoodbye() {

@@ -76,7 +76,7 @@ final class PeerEvents {
         state.heard.remove(peer);
         LeaderRole leading = roles.leading();
         if (leading != null) {
-            leading.disconnected(peer);
+            leading.contacts().disconnected(peer);
         } else {
             if (roles.isLeader(peer)) {
                 following.failReads();
@@ -116,7 +116,7 @@ final class PeerEvents {
     void unvouched(NodeId peer, long heardNanos) {
         LeaderRole leading = roles.leading();
         if (leading != null) {
-            leading.unvouched(peer, heardNanos);
+            leading.contacts().unvouched(peer, heardNanos);
         } else {
             ReplicaId leader = following.restsUnder();
             if (leader != null
@@ -173,7 +173,7 @@ final class PeerEvents {
 
     private void followerLease(ReplicaId from, Message.OfFollowerLease message, @Nullable LeaderRole leadership) {
         if (message instanceof Message.LeaseWanted wish && leadership != null) {
-            leadership.leaseWanted(from, wish);
+            leadership.contacts().leaseWanted(from, wish);
         } else if (message instanceof Message.LeaseLent lease) {
             state.leases.borrow(lease);
         } else if (message instanceof Message.LeaseRecall recall) {
@@ -203,11 +203,11 @@ final class PeerEvents {
             }
         } else if (message instanceof Message.WantsSpare wish) {
             if (leadership != null) {
-                leadership.wantsSpare(from, wish);
+                leadership.contacts().wantsSpare(from, wish);
             }
         } else if (message instanceof Message.LacksRoom lack) {
             if (leadership != null) {
-                leadership.lacksRoom(from, lack);
+                leadership.contacts().lacksRoom(from, lack);
             }
         } else if (message instanceof Message.Rest question) {
             if (leadership == null && !state.isStopping() && !state.readiness.hasAnnouncedStop()) {
@@ -217,7 +217,7 @@ final class PeerEvents {
             state.readiness.onReport(from, readiness);
         } else if (message instanceof Message.Resting answer) {
             if (leadership != null) {
-                leadership.resting(from, answer);
+                leadership.contacts().resting(from, answer);
             }
         } else if (message instanceof Message.Goodbye goodbye) {
             goodbye(from, goodbye);
@@ -227,7 +227,7 @@ final class PeerEvents {
             leaseRequested(from, request);
         } else if (message instanceof Message.LeaseGranted answer) {
             if (leadership != null) {
-                leadership.leaseGranted(from, answer);
+                leadership.contacts().leaseGranted(from, answer);
             }
         } else if (message instanceof Message.ReadIndexReply reply) {
             following.readIndex(from, reply);
@@ -323,7 +323,7 @@ final class PeerEvents {
         if (join.epoch() > state.highestEpoch) {
             agent.read();
         } else if (leadership != null && sameHistory && leadership.couldRead(join.featureLevel())) {
-            leadership.join(from, join);
+            leadership.contacts().join(from, join);
         }
     }
 

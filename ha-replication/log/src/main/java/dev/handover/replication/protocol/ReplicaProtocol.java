@@ -123,11 +123,11 @@ public final class ReplicaProtocol {
             state.now = clock.nowNanos();
             state.wallMillis = clock.wallClockMillis();
         } else if (hint instanceof Event.AnnounceCommit && leading != null) {
-            leading.announceCommit();
+            leading.heartbeats().announceCommit();
         } else if (hint instanceof Event.AwaitedOn awaited && leading != null) {
-            leading.awaitedOn(awaited.node());
+            leading.appends().awaitedOn(awaited.node());
         } else if (hint instanceof Event.AcknowledgeTo waiting && leading != null) {
-            leading.acknowledgeTo(waiting.nodes());
+            leading.appends().acknowledgeTo(waiting.nodes());
         } else if (hint instanceof Event.LeaseUsed) {
             state.leases.demanded();
         } else if (hint instanceof Event.ClockTrusted clock) {
@@ -440,7 +440,7 @@ public final class ReplicaProtocol {
         state.effects.clear();
         LeaderRole leading = roles.leading();
         if (leading != null && logIsSound) {
-            leading.sendCommitIndex();
+            leading.heartbeats().sendCommitIndex();
         }
         roles.fail(why);
         membership.end();

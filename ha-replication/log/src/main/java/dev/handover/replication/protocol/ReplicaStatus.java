@@ -112,7 +112,7 @@ public final class ReplicaStatus {
      */
     public List<NodeId> restsWith() {
         LeaderRole leading = roles.leading();
-        return leading == null || state.ended ? List.of() : leading.restsWith();
+        return leading == null || state.ended ? List.of() : leading.contacts().restsWith();
     }
 
     /** Returns the node of the leader under which this follower rests, or null if it does not rest. */
@@ -181,7 +181,7 @@ public final class ReplicaStatus {
     /** Returns whether this leader has appended commands whose outcomes its log does not record yet (O2). */
     public boolean lacksRecord() {
         LeaderRole leading = roles.leading();
-        return leading != null && leading.lacksRecord();
+        return leading != null && leading.appends().lacksRecord();
     }
 
     /** Returns whether this replica transfers the leadership or is being stopped. */
@@ -197,7 +197,7 @@ public final class ReplicaStatus {
     /** Returns the state of the other replicas, as this leader sees them; empty if this replica does not lead. */
     public List<FollowerStatus> followers() {
         LeaderRole leading = roles.leading();
-        return leading == null ? List.of() : leading.followerStatus();
+        return leading == null ? List.of() : leading.contacts().followerStatus();
     }
 
     /**
@@ -209,7 +209,7 @@ public final class ReplicaStatus {
      */
     public Map<NodeId, String> awaited() {
         LeaderRole leading = roles.leading();
-        return leading == null || state.ended ? Map.of() : leading.awaited();
+        return leading == null || state.ended ? Map.of() : leading.contacts().awaited(leading.isRecovering());
     }
 
     /**
@@ -242,7 +242,7 @@ public final class ReplicaStatus {
         }
         Map<ReplicaId, Long> held = new TreeMap<>();
         held.put(state.self, state.commitIndex);
-        for (FollowerStatus follower : leading.followerStatus()) {
+        for (FollowerStatus follower : leading.contacts().followerStatus()) {
             if (follower.inSync()) {
                 held.put(follower.id(), Math.min(follower.durableIndex(), state.commitIndex));
             }

@@ -227,7 +227,7 @@ final class Transfer {
             heldIndex = state.apply.appliedIndex();
             holdUntilNanos = state.now + state.options.failureTimeoutNanos();
         }
-        return !holdsCommands() || leading.isRecordedOn(heir);
+        return !holdsCommands() || leading.appends().isRecordedOn(heir);
     }
 
     private boolean hasSameBuild(FollowerProgress heir) {

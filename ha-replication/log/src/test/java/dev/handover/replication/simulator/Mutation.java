@@ -308,7 +308,7 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "R16",
                     "r16-lease-from-receipt",
                     "reckons a grant from when it comes, not from when it was asked for",
-                    "LeaderRole.java",
+                    "FollowerContacts.java",
                     "follower.granted(answer.sentNanos());",
                     "follower.granted(state.now);"),
             new Mutation(
@@ -439,7 +439,7 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "R19",
                     "r19-time-goes-back",
                     "stamps commands with its own wall clock, even if that is behind the log's",
-                    "LeaderRole.java",
+                    "LeaderAppends.java",
                     "        long timestamp = clock.timestamp(); // R19\n" + "        List<LogEntry> entries",
                     "        long timestamp = state.wallMillis;\n        List<LogEntry> entries"),
             new Mutation(
@@ -467,7 +467,7 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "R22",
                     "r22-removed-admitted",
                     "takes a replica of a removed node for a learner, and into the in-sync set",
-                    "LeaderRole.java",
+                    "FollowerContacts.java",
                     "        if (group.configuration.isRemoved(from.node())) { // R22\n            return;\n        }\n",
                     ""),
             new Mutation(
