@@ -218,6 +218,14 @@ groups:
         annotations:
           summary: "the shared state {{ $labels.group }} is {{ $value | humanizePercentage }} full, and refuses writes when it is full"
           remedy: "Remove entries, give them a time to live, or give all instances more memory (-Xmx). The operations page names the largest maps. See docs/operations/runbook.md#shared-state-is-nearly-full"
+      - alert: HandoverBreakerSwitched
+        expr: max by (cluster, namespace, job) (handover_breaker_switch_age_seconds) > 86400
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "a breaker has been switched for a day"
+          remedy: "Find it with 'ha-admin guard list', and resume it or give the switch an end. See docs/operations/runbook.md#a-breaker-must-be-opened-or-disabled"
       - alert: HandoverGuardRefuses
         expr: count by (cluster, namespace, job, name) (max by (cluster, namespace, job, instance, name) (resilience4j_circuitbreaker_state{state=~"open|half_open"} == 1 or resilience4j_bulkhead_available_concurrent_calls == 0) and on (job, instance, name) handover_guard_given_up_calls)
         for: 2m

@@ -12,6 +12,7 @@ import dev.handover.continuity.internal.profile.ProfileSources;
 import dev.handover.continuity.internal.risk.ClusterFacts;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
+import dev.handover.guard.internal.BreakerSwitch;
 import dev.handover.internal.Environment;
 import dev.handover.ops.OpsVerdict;
 import dev.handover.ops.OpsVerdict.Problem;
@@ -124,7 +125,8 @@ final class ClusterVerdict {
     OpsVerdict form(ConfigurationStore store, List<Member> members, ServiceState service) {
         List<Problem> blindSpots = new ArrayList<>();
         if (!service.problem().isEmpty()) {
-            blindSpots.add(new Problem(State.UNKNOWN, "The jobs cannot be read", service.problem(), "", "", ""));
+            blindSpots.add(
+                    new Problem(State.UNKNOWN, "The jobs or switches cannot be read", service.problem(), "", "", ""));
         }
         Continuity records = null;
         try {
@@ -152,6 +154,10 @@ final class ClusterVerdict {
                         service.findings().getOrDefault(profile.node(), FindingsPart.decode(profile)).stream())
                 .filter(finding -> finding.kind() == Kind.CRITICAL || finding.kind() == Kind.WARNING)
                 .forEach(findings::add);
+        for (BreakerSwitch one : service.switches()) { // a node without an operations page reports no findings
+            GuardCommands.obeying(one, facts.profiles().values())
+                    .forEach(profile -> findings.add(Finding.switched(profile.node(), one)));
+        }
         findings.sort(Comparator.comparing(Finding::node));
         if (configurations.isEmpty()
                 && members.stream().allMatch(member -> member.logs().isEmpty())) {

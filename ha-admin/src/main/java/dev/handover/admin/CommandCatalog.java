@@ -32,6 +32,10 @@ final class CommandCatalog {
     private static final CommandOption BY = of("--by", NAME, "your name, for the records; default: the user");
     private static final CommandOption JOB =
             word("JOB", "as 'job list' shows it, or the name of its method or leadership if that is unique");
+    private static final CommandOption GUARD =
+            word(NAME, "a guard, a group of endpoints or a circuit breaker, as 'guard list' shows it");
+    private static final CommandOption FOR =
+            of("--for", "DURATION", "1 to 9999 with the unit s, m, h or d, such as 30m; default: until it is resumed");
     private static final CommandOption DIAL = of(
             "--dial",
             ADDRESSES,
@@ -166,6 +170,26 @@ final class CommandCatalog {
                     "marks a job as removed",
                     "Needed only if the last instance with the job was killed. It is refused while an instance has it.",
                     all(List.of(JOB, BY), CLUSTER)),
+            new AdminCommand(
+                    "guard list",
+                    "shows the circuit breakers, and which of them are switched",
+                    "Asks the configuration store only. An instance counts as obeying within five seconds.",
+                    CLUSTER),
+            new AdminCommand(
+                    "guard open",
+                    "opens a circuit breaker on all instances",
+                    "Calls are refused within three seconds, and fallbacks answer. The switch outlasts deployments.",
+                    all(List.of(GUARD, FOR, BY), CLUSTER)),
+            new AdminCommand(
+                    "guard disable",
+                    "lets a circuit breaker refuse no call, on all instances",
+                    "The bulkhead and the time limit still apply. The switch outlasts deployments.",
+                    all(List.of(GUARD, FOR, BY), CLUSTER)),
+            new AdminCommand(
+                    "guard resume",
+                    "ends the switch of a circuit breaker",
+                    "The breaker of each instance judges its calls again.",
+                    all(List.of(GUARD, BY), CLUSTER)),
             new AdminCommand(
                     "config show",
                     "shows the stored configuration of a group",

@@ -25,6 +25,9 @@ final class Dispatcher {
             "job pause",
             "job resume",
             "job forget",
+            "guard open",
+            "guard disable",
+            "guard resume",
             "drills stop",
             "drills allow");
 
@@ -57,7 +60,7 @@ final class Dispatcher {
 
     private ExitCode dispatch(List<String> words) throws IOException, RecoveryRefusedException, RefusedException {
         String verb = name.substring(name.indexOf(' ') + 1);
-        return switch (name.replaceFirst("^(map|lock|session|drills|site|job) .*", "$1 *")) {
+        return switch (name.replaceFirst("^(map|lock|session|drills|site|job|guard) .*", "$1 *")) {
             case "settings" -> print(arguments.describeSettings());
             case CommandCatalog.COMPLETION -> {
                 output.text(name, Usage.completion());
@@ -89,6 +92,7 @@ final class Dispatcher {
                         ? new DeployCommand(arguments, this::store, output).run()
                         : new SwitchCommand(arguments).run(store(), output);
             case "job *" -> new JobCommands(verb, arguments).run(store(), output);
+            case "guard *" -> new GuardCommands(verb, arguments).run(store(), output);
             case "status" ->
                 arguments.has("--group")
                         ? new StatusCommand(groupAccess()).one(group(), output)

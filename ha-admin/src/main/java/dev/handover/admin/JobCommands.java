@@ -54,7 +54,8 @@ final class JobCommands {
         return ExitCode.DONE;
     }
 
-    private static String await(CompletableFuture<Void> change, ConfigurationStore store, String done)
+    /** Waits for the change of a record, and throws its refusal. */
+    static String await(CompletableFuture<Void> change, ConfigurationStore store, String done)
             throws IOException, RefusedException {
         Throwable failure = Store.answer(
                         change.handle(

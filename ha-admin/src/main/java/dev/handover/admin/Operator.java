@@ -11,7 +11,7 @@ import java.util.List;
 record Operator(Arguments arguments) {
     /** Only these are recorded, because others can contain addresses and paths. */
     private static final List<String> VALUES =
-            List.of("--service", "--group", "--node", "--to", "--approve", "--index");
+            List.of("--service", "--group", "--node", "--to", "--approve", "--index", "--for");
 
     private static final List<String> FLAGS =
             List.of("--resume", "--abort", "--back", "--keep", "--dry-run", "--deploy");

@@ -38,7 +38,9 @@ final class OverviewText {
         }
         text.section(
                 "Jobs, with their last runs (X: failed)", text.table("jobs").map(text::job));
-        text.section("Guards, last minute", text.table("guards").map(OverviewText::guard));
+        text.section(
+                "Guards, last minute",
+                text.table("guards").filter(row -> row.number("instances") > 0).map(OverviewText::guard));
         text.section("Backup", text.table("backup").map(text::backup));
         text.section(
                 "Timeline",

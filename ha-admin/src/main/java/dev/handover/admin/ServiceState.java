@@ -3,6 +3,7 @@ package dev.handover.admin;
 import dev.handover.NodeId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
+import dev.handover.guard.internal.BreakerSwitch;
 import dev.handover.jobs.internal.JobBoard;
 import dev.handover.jobs.internal.JobStatus;
 import dev.handover.ops.internal.overview.ActionLog;
@@ -29,17 +30,18 @@ import java.util.TreeMap;
  * operations page.
  *
  * @param findings the present findings of those nodes
- * @param problem why the jobs cannot be read; empty if they can
+ * @param problem why the jobs or switches cannot be read; empty if they can
  */
 record ServiceState(
         List<JobStatus> jobs,
         Set<String> removedGroups,
         Map<NodeId, List<Finding>> findings,
         List<Row> overview,
+        List<BreakerSwitch> switches,
         String problem) {
-    static final ServiceState NONE = new ServiceState(List.of(), Set.of(), Map.of(), List.of(), "");
+    static final ServiceState NONE = new ServiceState(List.of(), Set.of(), Map.of(), List.of(), List.of(), "");
 
-    /** Reads the jobs and the operators' actions. */
+    /** Reads the jobs, the switches of breakers and the operators' actions. */
     static ServiceState read(ConfigurationStore store, List<Member> members) {
         JobBoard board = JobBoard.of(store.records(), members);
         try {
@@ -48,9 +50,11 @@ record ServiceState(
                     board.removedGroups(),
                     Map.of(),
                     Store.answer(new ActionLog(store.records()).read(), store),
+                    Store.answer(GuardCommands.switches(store).read(), store),
                     "");
         } catch (IOException e) {
-            return new ServiceState(List.of(), Set.of(), Map.of(), List.of(), Objects.toString(e.getMessage()));
+            return new ServiceState(
+                    List.of(), Set.of(), Map.of(), List.of(), List.of(), Objects.toString(e.getMessage()));
         }
     }
 
@@ -68,7 +72,7 @@ record ServiceState(
         Row.select(rows, "instances").forEach(row -> hosts.put(row.text("node"), row.text("host")));
         rows.addAll(overview);
         rows.addAll(JobRows.of(jobs, node -> hosts.getOrDefault(node.value(), node.value())));
-        return new ServiceState(jobs, removedGroups, found, Changes.ordered(rows), problem);
+        return new ServiceState(jobs, removedGroups, found, Changes.ordered(rows), switches, problem);
     }
 
     /** Returns nothing for a node without a page, or of an earlier release. The verdict then uses its profile. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.Tier;
+import dev.handover.guard.Guard;
 import dev.handover.jobs.Jobs;
 import dev.handover.netty.NettyTransport;
 import dev.handover.netty.ops.OpsServer;
@@ -28,6 +29,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -39,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What disposable instances do with jobs and blue-green on every store, over real connections. */
+/** What disposable instances do with jobs, breakers and blue-green on every store, over real connections. */
 @Timeout(180)
 abstract class JobsContract {
 
@@ -90,6 +92,32 @@ abstract class JobsContract {
 
     Ran admin(String command) {
         return Ran.command("", command, storeOptions());
+    }
+
+    private Guard guarded(HaNode node) {
+        Guard guard = Guard.named("payments").build();
+        OpsModel.of(node).guards(guard.registry());
+        return guard;
+    }
+
+    private static boolean refuses(Guard guard) {
+        return guard.stage(() -> CompletableFuture.completedFuture(true)).isCompletedExceptionally();
+    }
+
+    @Test
+    void shouldKeepABreakerOpenForTheSuccessorsOfAllInstances() {
+        HaNode old = start();
+        Guard first = guarded(old);
+        Await.until("its name", () -> admin("guard list").out().contains("payments"));
+        assertThat(admin("guard open payments --for 30m --by ada").code()).isZero();
+        Await.until("it obeys", () -> refuses(first));
+        old.close();
+
+        Guard next = guarded(start());
+        assertThat(refuses(next)).as("the first call").isTrue();
+        Await.until("the count", () -> admin("guard list").out().contains("obeying: 1"));
+        assertThat(admin("guard resume payments").code()).isZero();
+        Await.until("the end", () -> !refuses(next));
     }
 
     @Test

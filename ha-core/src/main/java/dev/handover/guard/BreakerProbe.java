@@ -17,6 +17,10 @@ import org.slf4j.Logger;
  * the service no longer counts as down.
  */
 final class BreakerProbe {
+    /** Not down, because that would take all instances out of service at once. */
+    static final ServiceStatus SWITCHED_OPEN =
+            new ServiceStatus(State.UNKNOWN, "an operator has opened its circuit breaker");
+
     private static final Logger LOG = Loggers.of(BreakerProbe.class);
     private static final long EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long WITHOUT_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -42,7 +46,9 @@ final class BreakerProbe {
 
     /** Returns the state, and starts a probe if one is due. {@code limitNanos} is the guard's time limit. */
     ServiceStatus status(GuardStatus guard, long limitNanos) {
-        if (breaker == null) {
+        if (guard.breaker().equals("switched open")) {
+            return SWITCHED_OPEN;
+        } else if (breaker == null) {
             return new ServiceStatus(State.UNKNOWN, "its guard has no circuit breaker");
         }
         return switch (guard.breaker()) {

@@ -2,6 +2,7 @@ package dev.handover.guard;
 
 import dev.handover.guard.OutlierDetector.Admission;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
+import io.github.resilience4j.circuitbreaker.IllegalStateTransitionException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -64,13 +65,12 @@ final class Endpoint<T> {
     }
 
     /**
-     * Returns whether its ejection or its breaker keeps calls away. A breaker that the application has forced open does
-     * not count.
+     * Returns whether its ejection or its breaker keeps calls away. A breaker that was forced open does not count.
      */
     boolean isKeptAway() {
         CircuitBreaker.State state =
                 guard.circuitBreaker().map(CircuitBreaker::getState).orElse(CircuitBreaker.State.CLOSED);
-        return state != CircuitBreaker.State.FORCED_OPEN
+        return !isForcedOpen()
                 && (state == CircuitBreaker.State.OPEN
                         || state == CircuitBreaker.State.HALF_OPEN
                         || detector.isEjected(number));
@@ -89,10 +89,11 @@ final class Endpoint<T> {
                         : guard.status().openFor().isZero());
     }
 
-    private boolean isForcedOpen() {
-        return guard.circuitBreaker()
-                .filter(breaker -> breaker.getState() == CircuitBreaker.State.FORCED_OPEN)
-                .isPresent();
+    boolean isForcedOpen() {
+        return guard.layers().isSwitchedOpen()
+                || guard.circuitBreaker()
+                        .filter(breaker -> breaker.getState() == CircuitBreaker.State.FORCED_OPEN)
+                        .isPresent();
     }
 
     /** Returns the nanoseconds until it may be called as a last resort. */
@@ -124,15 +125,19 @@ final class Endpoint<T> {
      * the probe.
      */
     private void letThrough() {
-        guard.circuitBreaker()
-                .filter(breaker -> breaker.getState() == CircuitBreaker.State.OPEN)
-                .ifPresent(CircuitBreaker::transitionToHalfOpenState);
+        try {
+            guard.circuitBreaker()
+                    .filter(breaker -> breaker.getState() == CircuitBreaker.State.OPEN)
+                    .ifPresent(CircuitBreaker::transitionToHalfOpenState);
+        } catch (IllegalStateTransitionException e) {
+            // It was disabled after the check, so it permits the probe.
+        }
     }
 
     /** Resets the breaker after a successful probe, so that it does not open because of earlier failures. */
     void foundWell() {
         guard.circuitBreaker()
-                .filter(breaker -> breaker.getState() != CircuitBreaker.State.FORCED_OPEN)
+                .filter(breaker -> !isForcedOpen() && guard.layers().switched.get() == null)
                 .ifPresent(CircuitBreaker::reset);
     }
 

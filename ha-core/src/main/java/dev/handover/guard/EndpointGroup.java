@@ -119,7 +119,7 @@ public final class EndpointGroup<T> implements AutoCloseable {
         NoEndpointException none(@Nullable GuardRefusedException refusal) {
             Duration soonest = refusal == null ? null : refusal.retryAfter();
             for (Endpoint<T> endpoint : endpoints) {
-                if (detector.isEjected(endpoint.number)) {
+                if (detector.isEjected(endpoint.number) && !endpoint.isForcedOpen()) {
                     Duration probed = Duration.ofNanos(detector.probedInNanos(endpoint.number));
                     soonest = soonest == null || probed.compareTo(soonest) < 0 ? probed : soonest;
                 }
@@ -296,14 +296,18 @@ public final class EndpointGroup<T> implements AutoCloseable {
     /**
      * Returns whether the service works. Never blocks. It is down while each endpoint is ejected or has an open circuit
      * breaker, and the group's {@linkplain EndpointGroupBuilder#probe probe} is started then. Without a probe, it is
-     * unknown as soon as the wait of one endpoint is over, because only calls can find out.
+     * unknown as soon as the wait of one endpoint is over, because only calls can find out. It is also unknown
+     * while an operator has opened the breaker of an endpoint.
      */
     public ServiceStatus serviceStatus() {
+        boolean wasSwitchedOpen = isSwitchedOpen(); // before and after, as in Layers.status
         List<String> away = shared.endpoints.stream()
                 .filter(Endpoint::isLost)
                 .map(endpoint -> endpoint.name)
                 .toList();
-        if (away.size() == shared.endpoints.size()) {
+        if (wasSwitchedOpen || isSwitchedOpen()) {
+            return BreakerProbe.SWITCHED_OPEN;
+        } else if (away.size() == shared.endpoints.size()) {
             return shared.lastResort.probeAll() || shared.endpoints.stream().noneMatch(Endpoint::isDue)
                     ? new ServiceStatus(State.DOWN, "no endpoint answers")
                     : new ServiceStatus(State.UNKNOWN, "it was down; the next calls find out whether it is back");
@@ -316,6 +320,10 @@ public final class EndpointGroup<T> implements AutoCloseable {
         return guards.stream().allMatch(guard -> guard.succeeded() == 0)
                 ? new ServiceStatus(State.UNKNOWN, "no call has succeeded yet")
                 : new ServiceStatus(State.UP, "no endpoint is left out");
+    }
+
+    private boolean isSwitchedOpen() {
+        return shared.endpoints.stream().anyMatch(each -> each.guard.layers().isSwitchedOpen());
     }
 
     /**

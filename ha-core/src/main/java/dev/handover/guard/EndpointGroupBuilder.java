@@ -186,7 +186,7 @@ public final class EndpointGroupBuilder<T> {
                     endpoints,
                     endpoint,
                     Objects.requireNonNull(targets.get(endpoint)),
-                    guard.ofEndpoint().build(),
+                    guard.ofEndpoint(name).build(),
                     detector,
                     time));
         }

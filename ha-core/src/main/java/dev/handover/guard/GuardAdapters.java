@@ -1,5 +1,8 @@
 package dev.handover.guard;
 
+import dev.handover.guard.internal.BreakerSwitch;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -42,6 +45,31 @@ public final class GuardAdapters {
     public static <T extends @Nullable Object> CompletableFuture<T> recover(
             Guard guard, CompletableFuture<T> call, Function<Exception, CompletionStage<T>> fallback) {
         return Fallbacks.recover(guard.layers().shared, call, fallback);
+    }
+
+    /** Returns the operators' switches that the guards of a registry obey, by name. */
+    public static Map<String, BreakerSwitch> switches(GuardRegistry registry) {
+        return registry.switches;
+    }
+
+    /** Replaces those switches. */
+    public static void obey(GuardRegistry registry, Map<String, BreakerSwitch> switches) {
+        registry.switches = switches;
+    }
+
+    /** Returns the application's registry of circuit breakers, or else that of the guards. */
+    public static CircuitBreakerRegistry applicationBreakers(GuardRegistry registry) {
+        return registry.application.circuitBreakers;
+    }
+
+    /** Returns the name of the group to whose endpoint the guard belongs; empty if there is none. */
+    public static String group(Guard guard) {
+        return guard.layers().group;
+    }
+
+    /** Returns the number of calls that the breaker has refused, except for those that a switch has refused. */
+    public static long refusedWithoutSwitch(Guard guard) {
+        return guard.layers().refusedOpen.sum();
     }
 
     /** Returns whether the guard has a retry that applies only to idempotent calls. */

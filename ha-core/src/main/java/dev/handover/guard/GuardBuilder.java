@@ -1,6 +1,7 @@
 package dev.handover.guard;
 
 import dev.handover.FencedException;
+import dev.handover.guard.internal.BreakerSwitch;
 import io.github.resilience4j.bulkhead.Bulkhead;
 import io.github.resilience4j.bulkhead.BulkheadConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
@@ -47,7 +48,9 @@ public final class GuardBuilder {
     private Predicate<? super Exception> notCarriedOut = Layers.NO_FAILURE;
 
     private boolean critical;
-    private boolean ofEndpoint;
+    /** The group to whose endpoint the guard belongs; empty if there is none. */
+    private String group = "";
+
     private boolean setsBreaker;
     private boolean setsBulkhead;
     private boolean setsTimeLimit;
@@ -276,8 +279,8 @@ public final class GuardBuilder {
     }
 
     /** Leaves out the application's default retries, because a group's next attempt goes to another endpoint. */
-    GuardBuilder ofEndpoint() {
-        ofEndpoint = true;
+    GuardBuilder ofEndpoint(String groupName) {
+        group = groupName;
         return this;
     }
 
@@ -303,7 +306,9 @@ public final class GuardBuilder {
                 breaking ? application.breaker(name, setsBreaker) : null,
                 bulkheaded ? application.bulkhead(name, setsBulkhead) : null,
                 timeLimit != null ? application.timeLimiter(name, setsTimeLimit) : null,
-                ofEndpoint && application.retries.find(name).isEmpty() ? null : application.retry(name, retry != null),
+                !group.isEmpty() && application.retries.find(name).isEmpty()
+                        ? null
+                        : application.retry(name, retry != null),
                 application.rateLimiter(name, rateLimit != null),
                 application.propagators);
         TimeLimiter newLimiter = newLimiter(target, shared);
@@ -317,6 +322,8 @@ public final class GuardBuilder {
         Bulkhead newReserve = hasBulkhead && reserve > 0 ? fixed(target, name + GuardRegistry.CONTROL, reserve) : null;
         return new Layers(
                 name,
+                group,
+                () -> BreakerSwitch.find(target.switches, name, group),
                 time,
                 newBreaker,
                 openUntil,
@@ -334,7 +341,7 @@ public final class GuardBuilder {
 
     /** An endpoint keeps its limits while it has its own breaker, because they move calls to the other endpoints. */
     private boolean hasDefaultLimits(ApplicationLayers application) {
-        return ofEndpoint ? application.breaker() == null : !application.hasAny();
+        return group.isEmpty() ? !application.hasAny() : application.breaker() == null;
     }
 
     private CircuitBreaker newBreaker(

@@ -2,12 +2,14 @@ package dev.handover.guard;
 
 import dev.handover.FencedException;
 import dev.handover.HandoverException;
+import dev.handover.guard.internal.BreakerSwitch;
 import dev.handover.logging.Loggers;
 import io.github.resilience4j.bulkhead.Bulkhead;
 import io.github.resilience4j.bulkhead.BulkheadFullException;
 import io.github.resilience4j.circuitbreaker.CallNotPermittedException;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
+import io.github.resilience4j.circuitbreaker.IllegalStateTransitionException;
 import io.github.resilience4j.core.IntervalFunction;
 import io.github.resilience4j.ratelimiter.RateLimiter;
 import io.github.resilience4j.ratelimiter.RequestNotPermitted;
@@ -27,6 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -46,6 +49,11 @@ final class Layers implements BlockingCall.Counter {
     static final Predicate<Exception> NO_FAILURE = failure -> false;
 
     final String name;
+    /** The group to whose endpoint the guard belongs; empty if there is none. */
+    final String group;
+    /** Returns the operator's switch that applies to this guard now. */
+    final Supplier<@Nullable BreakerSwitch> switched;
+
     final Time time;
     final boolean critical;
     final BreakerProbe service;
@@ -66,6 +74,10 @@ final class Layers implements BlockingCall.Counter {
     private final @Nullable BooleanSupplier rateLimit;
     final Predicate<? super Exception> notCarriedOut;
     private final AtomicBoolean explained = new AtomicBoolean();
+    /** Counted here, because the breaker's own count begins again at each transition. */
+    final LongAdder refusedOpen = new LongAdder();
+
+    private final LongAdder refusedBySwitch = new LongAdder();
     private final LongAdder full = new LongAdder();
     private final LongAdder succeeded = new LongAdder();
     private final LongAdder failed = new LongAdder();
@@ -100,6 +112,8 @@ final class Layers implements BlockingCall.Counter {
 
     Layers(
             String name,
+            String group,
+            Supplier<@Nullable BreakerSwitch> switched,
             Time time,
             @Nullable CircuitBreaker breaker,
             OpenUntil openUntil,
@@ -114,6 +128,8 @@ final class Layers implements BlockingCall.Counter {
             boolean critical,
             BreakerProbe service) {
         this.name = name;
+        this.group = group;
+        this.switched = switched;
         this.critical = critical;
         this.service = service;
         this.time = time;
@@ -136,13 +152,18 @@ final class Layers implements BlockingCall.Counter {
 
     /**
      * Asks the breaker and the application's rate limiter, or throws a {@link GuardRefusedException}. Returns the
-     * nanoseconds to wait before {@link #enter}. With {@code pastBreaker}, an open breaker does not refuse the attempt.
+     * nanoseconds to wait before {@link #enter}. With {@code pastBreaker}, an open breaker does not refuse the attempt,
+     * but an operator's switch does.
      */
     long admit(boolean pastBreaker, long stamp) {
-        if (breaker != null && !pastBreaker && !breaker.tryAcquirePermission()) {
-            if (shared.breaker() == null) {
-                probes.refused(breaker);
-            }
+        BreakerSwitch decision = switched.get();
+        if (decision != null && decision.open()) {
+            refusedBySwitch.increment();
+            silence.end();
+            throw new GuardOpenException(name, decision);
+        }
+        if (decision == null && breaker != null && !pastBreaker && refuses(breaker)) {
+            refusedOpen.increment();
             breakerLog.check(breaker);
             CircuitBreaker.State state = breaker.getState(); // a breaker refuses calls just before it shows as open
             state = state == CircuitBreaker.State.CLOSED ? CircuitBreaker.State.OPEN : state;
@@ -157,6 +178,23 @@ final class Layers implements BlockingCall.Counter {
             throw refused(new GuardFullException(name), false, pastBreaker, stamp);
         }
         return wait;
+    }
+
+    private boolean refuses(CircuitBreaker known) {
+        try {
+            boolean refuses = !known.tryAcquirePermission();
+            if (refuses && shared.breaker() == null) {
+                probes.refused(known);
+            }
+            return refuses;
+        } catch (IllegalStateTransitionException e) { // it was disabled between the check of its state and the change
+            return false;
+        }
+    }
+
+    boolean isSwitchedOpen() {
+        BreakerSwitch decision = switched.get();
+        return decision != null && decision.open();
     }
 
     /** Returns the bulkhead that has given a permit, or throws a {@link GuardFullException}; null if there is none. */
@@ -552,16 +590,22 @@ final class Layers implements BlockingCall.Counter {
                 : adaptive != null
                         ? adaptive.inFlight()
                         : permits - bulkhead.getMetrics().getAvailableConcurrentCalls();
+        // A switch begins before its state is set, and ends after it. Looking twice never takes it for the
+        // application's.
+        BreakerSwitch before = switched.get();
         CircuitBreaker.State state = breaker == null ? null : breaker.getState();
+        BreakerSwitch decision = before != null ? before : switched.get();
+        String own =
+                state == null ? "none" : state.name().toLowerCase(Locale.ROOT).replace('_', ' ');
         return new GuardStatus(
                 name,
-                state == null ? "none" : state.name().toLowerCase(Locale.ROOT).replace('_', ' '),
+                decision == null ? own : decision.state(),
                 state == CircuitBreaker.State.OPEN
                         ? Duration.ofNanos(Math.max(0, openUntil.nanos - time.nanos()))
                         : Duration.ZERO,
                 inUse,
                 permits,
-                breaker == null ? 0 : breaker.getMetrics().getNumberOfNotPermittedCalls(),
+                refusedOpen.sum() + refusedBySwitch.sum(),
                 full.sum(),
                 retries.left(),
                 unaffordable.sum(),

@@ -44,6 +44,10 @@ final class Prober<T> {
 
     private void probe(Endpoint<T> endpoint) {
         OutlierDetector known = detector;
+        if (!closed.get() && endpoint.guard.layers().isSwitchedOpen()) { // a probe is a call, too
+            schedule(endpoint.number, Duration.ofSeconds(1));
+            return;
+        }
         if (known == null || closed.get() || known.admitProbe(endpoint.number) != Admission.PROBE) {
             return;
         }

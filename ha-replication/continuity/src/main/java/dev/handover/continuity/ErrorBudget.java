@@ -2,6 +2,7 @@ package dev.handover.continuity;
 
 import dev.handover.continuity.internal.budget.BurnRates;
 import dev.handover.guard.Guard;
+import dev.handover.guard.GuardAdapters;
 import dev.handover.guard.GuardStatus;
 import java.math.BigDecimal;
 import java.util.Map;
@@ -125,10 +126,13 @@ public final class ErrorBudget {
         return good.sum() + (guard == null ? 0 : guard.status().succeeded());
     }
 
-    /** Returns the number of bad calls or minutes in this process. */
+    /** Returns the number of bad calls or minutes in this process, without calls that an operator's switch refused. */
     public long badEvents() {
-        GuardStatus status = guard == null ? null : guard.status();
-        return bad.sum() + (status == null ? 0 : status.failed() + status.refusedOpen() + status.refusedFull());
+        if (guard == null) {
+            return bad.sum();
+        }
+        GuardStatus status = guard.status();
+        return bad.sum() + status.failed() + GuardAdapters.refusedWithoutSwitch(guard) + status.refusedFull();
     }
 
     boolean counts(@Nullable Guard other) {

@@ -354,6 +354,11 @@ enum HandoverMeter {
             "rate at which the error budget was used in the last hour; 1 uses it in 30 days",
             "node",
             "budget"),
+    BREAKER_SWITCH_AGE(
+            "handover.breaker.switch.age",
+            "seconds",
+            "age of the oldest switch of a breaker that has no end; 0 if there is none",
+            "node"),
     ACTIONS_BLOCKED(
             "handover.actions.blocked",
             "",

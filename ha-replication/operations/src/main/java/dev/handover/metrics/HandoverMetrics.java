@@ -4,6 +4,7 @@ import dev.handover.GroupId;
 import dev.handover.Registration;
 import dev.handover.Role;
 import dev.handover.archive.ArchiveStatus;
+import dev.handover.breakers.internal.BreakerSwitches;
 import dev.handover.coordination.VoterStatus;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.TakeOverStep;
@@ -310,6 +311,12 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
             budgets = BudgetMeters.start(node, registry);
             jobs = JobMeters.start(node, registry);
             colours = ColourMeters.start(node, registry);
+            HandoverMeter age = HandoverMeter.BREAKER_SWITCH_AGE;
+            ofNode.add(Gauge.builder(age.id(), BreakerSwitches.of(node), BreakerSwitches::endlessSeconds)
+                    .baseUnit(age.unit())
+                    .description(age.help())
+                    .tags("node", node.id().value())
+                    .register(registry));
             ofNode.add(score(HandoverMeter.SLOWNESS, NodeScore::slowness));
             ofNode.add(score(HandoverMeter.SLOW, score -> score.slow() ? 1 : 0));
             ofNode.add(Gauge.builder(

@@ -26,7 +26,8 @@ record ActionRequest(String name, String subject, @Nullable String target, Strin
     }
 
     boolean fits(OpsAction action) {
-        return isFor(action) && (target == null || action.targets().contains(target));
+        return isFor(action)
+                && (target == null || action.targets().contains(target) || OpsBreakers.takesAnyTarget(action));
     }
 
     void checkConfirmation(String confirmation) {

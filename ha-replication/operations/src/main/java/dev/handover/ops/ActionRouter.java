@@ -73,7 +73,7 @@ final class ActionRouter {
                 ? List.of()
                 : handlers.get().stream()
                         .map(OpsHandler::action)
-                        .filter(action -> !OpsJobs.isOfferedEverywhere(action))
+                        .filter(action -> !OpsJobs.isOfferedEverywhere(action) && !OpsBreakers.isOwn(action.name()))
                         .map(action -> new Row(OFFERS)
                                 .with("name", action.name())
                                 .with("subject", action.subject())
@@ -122,15 +122,20 @@ final class ActionRouter {
     /** Carries out the request on this node if it offers it, and otherwise on the first one that does. */
     CompletableFuture<String> perform(ActionRequest request, String confirmation, String key) {
         request.checkConfirmation(confirmation);
-        for (OpsHandler handler : handlers.get()) {
-            if (request.fits(handler.action())) {
-                return recorded(request, () -> run(handler, request));
-            }
+        if (isOfferedHere(request)) {
+            return performHere(request, confirmation);
         }
         return ApplicationFutures.of(environment, peers.refresh().thenCompose(done -> {
+            if (isOfferedHere(request)) { // the reports may have named further breakers
+                return performHere(request, confirmation);
+            }
             NodeId owner = ownerOf(request);
             return recorded(request, () -> forward(owner, request, key));
         }));
+    }
+
+    private boolean isOfferedHere(ActionRequest request) {
+        return handlers.get().stream().anyMatch(handler -> request.fits(handler.action()));
     }
 
     private NodeId ownerOf(ActionRequest request) {
@@ -162,6 +167,9 @@ final class ActionRouter {
     }
 
     private IllegalArgumentException refusal(ActionRequest request, List<OpsAction> offered, String advice) {
+        if (OpsBreakers.isOwn(request.name())) {
+            return OpsBreakers.refusal(request, offered);
+        }
         List<String> similar = offered.stream()
                 .filter(action ->
                         action.name().equals(request.name()) || action.subject().equals(request.subject()))

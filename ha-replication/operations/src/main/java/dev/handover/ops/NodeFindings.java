@@ -4,6 +4,7 @@ import dev.handover.GroupId;
 import dev.handover.Redundancy;
 import dev.handover.Role;
 import dev.handover.archive.ArchiveStatus;
+import dev.handover.breakers.internal.BreakerSwitches;
 import dev.handover.continuity.Dependency;
 import dev.handover.ops.internal.verdict.Finding;
 import dev.handover.ops.internal.verdict.Finding.Kind;
@@ -44,6 +45,7 @@ final class NodeFindings {
         node.continuity().dependencies().list().forEach(all::dependency);
         items.stream().filter(item -> item.level() != OpsLevel.OK).forEach(all::item);
         elections.forEach(all::election);
+        BreakerSwitches.of(node).current().forEach(one -> all.found.add(Finding.switched(node.id(), one)));
         NodeInternals.of(node).colours().views().forEach(view -> view.instances()
                 .forEach(all::finishing));
         return all.found;

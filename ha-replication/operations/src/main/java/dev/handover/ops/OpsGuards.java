@@ -38,7 +38,7 @@ public final class OpsGuards {
 
     /**
      * Returns a guard as an item: {@code BAD} while its breaker rejects calls, {@code WARN} while it probes or has no
-     * permit left.
+     * permit left. An operator's switch leaves it {@code OK}, because that has a warning of its own.
      */
     public static OpsItem item(GuardStatus guard) {
         TreeMap<String, Double> figures = new TreeMap<>();

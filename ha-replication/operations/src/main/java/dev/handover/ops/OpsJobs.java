@@ -62,13 +62,18 @@ final class OpsJobs {
             String help,
             BiFunction<String, String, CompletableFuture<Void>> change,
             String done) {
-        return new OpsHandler(new OpsAction(name, job, List.of(), help), (target, user) -> change.apply(job, user)
-                .thenApply(stored -> done)
+        return new OpsHandler(
+                new OpsAction(name, job, List.of(), help), (target, user) -> whenStored(change.apply(job, user), done));
+    }
+
+    /** Returns the outcome of an action that changes a record. */
+    static CompletableFuture<String> whenStored(CompletableFuture<Void> change, String done) {
+        return change.thenApply(stored -> done)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         RegisterGroups.cause(failure) instanceof IOException away
                                 ? new OutcomeUnknownException(
                                         "the configuration store has not confirmed it: " + away.getMessage())
-                                : failure)));
+                                : failure));
     }
 
     static List<OpsItem> items(List<JobStatus> jobs) {

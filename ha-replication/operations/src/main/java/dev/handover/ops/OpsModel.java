@@ -2,6 +2,7 @@ package dev.handover.ops;
 
 import dev.handover.NodeId;
 import dev.handover.Registration;
+import dev.handover.breakers.internal.BreakerSwitches;
 import dev.handover.continuity.Dependencies;
 import dev.handover.event.HaEvent;
 import dev.handover.guard.GuardRegistry;
@@ -59,8 +60,9 @@ import org.slf4j.Logger;
  * model.report(OpsLevel.OK, "switch", "orders", "green is live", 12.5);
  * }</pre>
  *
- * <p>Any thread may call the methods, and none blocks. A daemon thread, {@code <node>-ops}, takes a sample once a
- * second and calls listeners. Commands are not slowed down. The model can be closed before or after the node.
+ * <p>Any thread may call the methods, and only {@link #guards} blocks. A daemon thread, {@code <node>-ops}, takes a
+ * sample once a second and calls listeners. Commands are not slowed down. The model can be closed before or after the
+ * node.
  */
 public final class OpsModel implements AutoCloseable {
     /** Number of lines that the timeline keeps. */
@@ -231,8 +233,21 @@ public final class OpsModel implements AutoCloseable {
     /**
      * Shows the guards of a registry. Circuit breakers that are open become part of the {@linkplain HaNode#continuity
      * incidents}, and the guards become {@link #dependencies}. Closing the registration ends that.
+     *
+     * <p>Operators can then switch these guards, their groups of endpoints, and the breakers of a {@linkplain
+     * GuardRegistry#sharing shared} registry, for all instances. The actions are {@code open-guard} and {@code
+     * disable-guard}, with a duration such as {@code 30m} as their optional target, and {@code resume-guard}. The
+     * breakers obey until the node closes, and then keep their state.
+     *
+     * <p>Call this before the instance serves. The first call blocks until the stored switches apply, for at most 5 s.
      */
     public Registration guards(GuardRegistry registry) {
+        BreakerSwitches switches = BreakerSwitches.of(node);
+        boolean isFirst = !switches.isFollowed();
+        switches.follow(registry);
+        if (isFirst && switches.isFollowed()) {
+            switches.awaitFirstRead();
+        }
         Registration shown = items(OpsGuards.guards(registry));
         Registration needed = dependencies().add(registry);
         Registration summed = overview.guards().add(registry);
@@ -437,6 +452,7 @@ public final class OpsModel implements AutoCloseable {
             all.addAll(DrillActions.of(node));
         }
         all.addAll(OpsJobs.handlers(JobBoard.of(node)));
+        all.addAll(OpsBreakers.handlers(node, overview.breakerNames()));
         all.addAll(actions);
         return all;
     }

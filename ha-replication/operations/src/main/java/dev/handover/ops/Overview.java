@@ -2,6 +2,7 @@ package dev.handover.ops;
 
 import dev.handover.NodeId;
 import dev.handover.archive.ArchiveStatus;
+import dev.handover.breakers.internal.BreakerSwitches;
 import dev.handover.continuity.Profile;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.MemberAttributes;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -41,6 +43,7 @@ final class Overview {
     private final PeerReports peers;
     private final ActionHistory actions;
     private final GuardRows guards = new GuardRows();
+    private final BreakerSwitches switches;
     private final BackupRecord backup;
     private final List<Refresh> reads;
     private volatile String name;
@@ -56,6 +59,7 @@ final class Overview {
         started = environment.now();
         wantedUntilNanos = environment.nanoTime();
         name = NodeInternals.of(node).operations().cluster();
+        switches = BreakerSwitches.of(node).watch();
         backup = new BackupRecord(node, environment);
         reads = List.of(
                 new Refresh(environment, Duration.ofSeconds(5), backup::read),
@@ -71,6 +75,15 @@ final class Overview {
 
     GuardRows guards() {
         return guards;
+    }
+
+    /** Returns the names of the breakers of this instance, and of those that have reported. */
+    Set<String> breakerNames() {
+        Set<String> names = switches.names();
+        peers.current().values().forEach(report -> Row.select(report, GuardRows.TABLE).stream()
+                .filter(row -> row.has(GuardRows.OBEYING))
+                .forEach(row -> names.add(row.text("name"))));
+        return names;
     }
 
     /** Called every second. */
@@ -102,7 +115,7 @@ final class Overview {
                 .with("version", version)
                 .with("started", started)
                 .with("host", profile().map(Profile::host).orElse(null)));
-        rows.addAll(guards.own());
+        rows.addAll(guards.own(switches.names(), switches.current()));
         rows.addAll(actions.rows());
         return rows;
     }

@@ -338,6 +338,15 @@ final class PrometheusFiles {
                                 + "The operations page names the largest maps. See "
                                 + "docs/operations/runbook.md#shared-state-is-nearly-full"),
                 new Alert(
+                        "HandoverBreakerSwitched",
+                        "An operator opened or disabled a breaker more than a day ago, without an end.",
+                        "max by (cluster, namespace, job) (" + name(HandoverMeter.BREAKER_SWITCH_AGE) + ") > 86400",
+                        "5m",
+                        "warning",
+                        "a breaker has been switched for a day",
+                        "Find it with 'ha-admin guard list', and resume it or give the switch an end. See "
+                                + "docs/operations/runbook.md#a-breaker-must-be-opened-or-disabled"),
+                new Alert(
                         "HandoverGuardRefuses",
                         "The circuit breaker of a guard does not close, or its bulkhead has no free permit.",
                         // only guards have the last series, so other users of Resilience4j cause no alert

@@ -433,6 +433,19 @@ class PrometheusFilesTest {
                 + fires("25h", "HandoverJobPaused", labels, "Billing.bill has been paused for a day"));
     }
 
+    @Test
+    @Tag(Tier.SYSTEM)
+    void shouldFireForASwitchWithoutAnEndThatIsADayOld() throws Exception {
+        String alert = "HandoverBreakerSwitched";
+        testRules("rule_files: [" + PrometheusFiles.RULES.toAbsolutePath().normalize() + "]\n"
+                + "evaluation_interval: 1m\ntests:\n  - interval: 1m\n    input_series:\n"
+                + series("handover_breaker_switch_age_seconds{node=\"a\"}", "86000+60x20 0x5")
+                + series("handover_breaker_switch_age_seconds{node=\"b\"}", "0x25")
+                + "    alert_rule_test:\n" + none("6m", alert)
+                + fires("15m", alert, "{severity: warning}", "a breaker has been switched for a day")
+                + none("23m", alert));
+    }
+
     /** A breaker that probes in between, a full bulkhead, a short outage, and a breaker that belongs to no guard. */
     @Test
     @Tag(Tier.SYSTEM)

@@ -31,9 +31,9 @@ final class WatchedCluster implements AutoCloseable {
 
     record Watched(HaNode node, OpsModel model, SimulatedProcess process) {}
 
-    final Simulator simulator = new Simulator(1);
-    final SimulatedNetwork network = new SimulatedNetwork(simulator, Duration.ofNanos(250_000));
-    final SimulatedDatabase database = new SimulatedDatabase(simulator);
+    final Simulator simulator;
+    final SimulatedNetwork network;
+    final SimulatedDatabase database;
     final Map<String, Watched> running = new TreeMap<>();
     List<String> groups = List.of("orders");
 
@@ -48,12 +48,28 @@ final class WatchedCluster implements AutoCloseable {
     private final Map<String, SimulatedDisk> disks = new TreeMap<>();
     private final SimulatedDisk archive = new SimulatedDisk();
 
+    WatchedCluster() {
+        this(1);
+    }
+
+    WatchedCluster(long seed) {
+        simulator = new Simulator(seed);
+        network = new SimulatedNetwork(simulator, Duration.ofNanos(250_000));
+        database = new SimulatedDatabase(simulator);
+    }
+
+    /** Starts a node that joins no group, and lets no further time pass. */
+    Watched launch(String name) {
+        SimulatedProcess process = simulator.newProcess(name);
+        HaNode node = builder(name, process).start();
+        running.put(name, new Watched(node, OpsModel.of(node), process));
+        return running.get(name);
+    }
+
     /** Starts the nodes, and then lets them join the groups. */
     void start(String... names) {
         for (String name : names) {
-            SimulatedProcess process = simulator.newProcess(name);
-            HaNode node = builder(name, process).start();
-            running.put(name, new Watched(node, OpsModel.of(node), process));
+            launch(name);
         }
         for (String name : names) {
             groups.forEach(group -> running.get(name).node().join(GroupId.of(group), machines.apply(name)));
@@ -61,7 +77,7 @@ final class WatchedCluster implements AutoCloseable {
         }
     }
 
-    private HaNode.Builder builder(String name, SimulatedProcess process) {
+    HaNode.Builder builder(String name, SimulatedProcess process) {
         Path root = process.mount(disks.computeIfAbsent(name, any -> new SimulatedDisk()));
         HaNode.Builder builder = disposable
                 ? HaNode.builder().temporaryDirectory(root)

@@ -4,6 +4,7 @@ import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Dependencies;
 import dev.handover.replication.HaNode;
 import dev.handover.spring.internal.actuator.DependencyDiscovery;
+import dev.handover.spring.internal.actuator.SwitchesRegistrar;
 import dev.handover.spring.internal.lifecycle.ReadinessGate;
 import dev.handover.spring.internal.properties.ConditionalOnSetting;
 import java.util.List;
@@ -19,7 +20,12 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /** Provides the {@link Dependencies} of the application, and lets its readiness follow them. Needs no node. */
-@AutoConfiguration(after = {HandoverAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class})
+@AutoConfiguration(
+        after = {
+            HandoverAutoConfiguration.class,
+            HandoverMethodsAutoConfiguration.class,
+            ApplicationAvailabilityAutoConfiguration.class
+        })
 @ConditionalOnSetting(value = "handover.enabled", whenNotSet = true)
 public final class HandoverDependenciesAutoConfiguration {
     /** Called by Spring. */
@@ -35,6 +41,11 @@ public final class HandoverDependenciesAutoConfiguration {
     @Bean
     DependencyDiscovery handoverDependenciesFound(Dependencies dependencies, ConfigurableListableBeanFactory beans) {
         return new DependencyDiscovery(dependencies, beans);
+    }
+
+    @Bean
+    SwitchesRegistrar handoverBreakerSwitches(ObjectProvider<HaNode> nodes, ConfigurableListableBeanFactory beans) {
+        return new SwitchesRegistrar(nodes.getIfUnique(), beans);
     }
 
     /** The readiness of an application that has only guards and fences. */

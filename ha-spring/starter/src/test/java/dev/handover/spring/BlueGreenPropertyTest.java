@@ -6,6 +6,7 @@ import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.event.HaEvent.SwitchStep;
+import dev.handover.guard.Guard;
 import dev.handover.guard.GuardRegistry;
 import dev.handover.ops.OpsLevel;
 import dev.handover.ops.OpsModel;
@@ -83,7 +84,7 @@ class BlueGreenPropertyTest {
             assertThat(get(green, "/orders").headers().firstValue("Connection")).hasValue("close");
 
             assertThat(switchTo(green, true).reason()).contains("more errors in GET /orders");
-            assertThat(switchTo(green, false).reason()).isEqualTo("drained");
+            checkSwitchedBreaker(blue, green);
             assertThat(get(green, TRAFFIC).statusCode()).isEqualTo(200);
             assertThat(get(blue, TRAFFIC).statusCode()).isEqualTo(503);
             assertThat(get(blue, "/orders").headers().firstValue("Connection")).hasValue("close");
@@ -91,6 +92,25 @@ class BlueGreenPropertyTest {
             blue.close();
             checkNextRelease(memory, green);
         }
+    }
+
+    /** The gate passes, failed requests still roll back, and both results name the operator's switch. */
+    private static void checkSwitchedBreaker(ConfigurableApplicationContext blue, ConfigurableApplicationContext green)
+            throws Exception {
+        Guard.named("payments").in(blue.getBean(GuardRegistry.class)).critical().build();
+        Guard fresh = Guard.named("payments")
+                .in(green.getBean(GuardRegistry.class))
+                .critical()
+                .build();
+        Await.get(blue.getBean(OpsModel.class).perform("open-guard", "payments", null, "payments"));
+        Await.until("green obeys", () -> fresh.status().breaker().equals("switched open"));
+
+        String named = "; breaker payments was switched open by an operator until it is resumed";
+        assertThat(switchTo(green, true).reason())
+                .contains("more errors in GET /orders")
+                .containsOnlyOnce(named);
+        assertThat(switchTo(green, false).reason()).isEqualTo("drained" + named);
+        Await.get(blue.getBean(OpsModel.class).perform("resume-guard", "payments", null, "payments"));
     }
 
     private void checkNextRelease(Memory memory, ConfigurableApplicationContext green) throws Exception {

@@ -2,6 +2,7 @@ package dev.handover.takeover.bluegreen;
 
 import dev.handover.OutcomeUnknownException;
 import dev.handover.Role;
+import dev.handover.breakers.internal.BreakerSwitches;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
@@ -16,6 +17,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -45,6 +47,8 @@ final class Conductor {
     private final @Nullable String initiallyLive;
     private final Runnable changed;
     private final String name;
+    /** The breakers that were switched at any time of the open switch, in words. */
+    private final Map<String, String> switchedBreakers = new TreeMap<>();
 
     private @Nullable SwitchRecord record;
     private int version = RecordStore.NOT_EXISTING;
@@ -220,7 +224,15 @@ final class Conductor {
         if (raised != null) {
             offer(raised);
         }
-        Decision decision = core.decide(now, evidence);
+        if (now.open() == null) {
+            switchedBreakers.clear();
+        } else {
+            BreakerSwitches.of(instance.node())
+                    .current()
+                    .forEach(one -> switchedBreakers.put(
+                            one.name(), "breaker " + Loggers.escaped(one.name()) + " was " + one.describe()));
+        }
+        Decision decision = core.decide(now, evidence, switchedBreakers.values());
         SwitchRecord next = decision.record();
         if (!decision.waitsFor().isEmpty() || now.open() == null) {
             waitsFor = decision.waitsFor();

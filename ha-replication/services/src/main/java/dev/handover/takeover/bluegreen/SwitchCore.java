@@ -21,6 +21,7 @@ import dev.handover.takeover.bluegreen.SwitchAnalysis.Finding;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
@@ -28,6 +29,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +64,11 @@ final class SwitchCore {
 
     /** Returns what this instance proposes now. */
     Decision decide(SwitchRecord record, Evidence evidence) {
+        return decide(record, evidence, List.of());
+    }
+
+    /** @param breakers what operators have opened or disabled during the switch, in words for its result */
+    Decision decide(SwitchRecord record, Evidence evidence, Collection<String> breakers) {
         Switching current = record.open();
         if (current == null) {
             return Decision.waiting("");
@@ -70,7 +77,7 @@ final class SwitchCore {
             return Decision.waiting("this instance does not know all instances and groups yet");
         }
         return current.trial()
-                ? new Deciding(record, current, evidence).next()
+                ? new Deciding(record, current, evidence, breakers).next()
                 : Orders.carryOut(record, current, evidence);
     }
 
@@ -97,8 +104,10 @@ final class SwitchCore {
         private final SwitchRecord record;
         private final Switching current;
         private final Evidence evidence;
+        private final Collection<String> breakers;
 
-        Deciding(SwitchRecord record, Switching current, Evidence evidence) {
+        Deciding(SwitchRecord record, Switching current, Evidence evidence, Collection<String> breakers) {
+            this.breakers = breakers;
             this.record = record;
             this.current = current;
             this.evidence = evidence;
@@ -338,7 +347,11 @@ final class SwitchCore {
 
         private Decision to(Switching from, SwitchStep next, String why) {
             String difference = next == COMMITTED || next == REHEARSED ? Checks.difference(from, evidence) : "";
-            return new Decision(record.with(from.at(next, why + difference), evidence), "");
+            String switched = breakers.stream() // they can hide a broken call, or cause errors
+                    .filter(breaker -> (next.isLast() || next == ROLL_BACK) && !why.contains(breaker))
+                    .map(breaker -> "; " + breaker)
+                    .collect(Collectors.joining());
+            return new Decision(record.with(from.at(next, why + difference + switched), evidence), "");
         }
     }
 

@@ -13,6 +13,7 @@ import dev.handover.replication.internal.runs.NodeRuns;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Gives jobs and the other modules of Handover what they need of a node beyond its public API. Any thread. */
@@ -61,6 +62,11 @@ public final class NodeInternals {
     /** Returns the node's blue-green services. */
     public ColourClaims colours() {
         return runtime.colours();
+    }
+
+    /** Returns the node's only object of this type, for a part that the node itself must not depend on. */
+    public <T> T attached(Class<T> type, Supplier<T> factory) {
+        return runtime.shutdown().parts().attached(type, factory);
     }
 
     public Vetoes vetoes() {

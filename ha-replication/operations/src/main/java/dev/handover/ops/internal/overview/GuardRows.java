@@ -3,26 +3,32 @@ package dev.handover.ops.internal.overview;
 import dev.handover.Registration;
 import dev.handover.guard.GuardRegistry;
 import dev.handover.guard.GuardStatus;
+import dev.handover.guard.internal.BreakerSwitch;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The table {@code guards}, with the calls of about the last minute. Thread-safe. */
 public final class GuardRows {
     public static final String TABLE = "guards";
+    /** The number of instances that obey a switch. The rows of earlier releases lack this field. */
+    public static final String OBEYING = "obeying";
 
     private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int SAMPLES = 7;
     private static final int MAX_GUARDS = 500;
-    private static final List<String> SUMS =
-            List.of("instances", "open", "probing", "succeeded", "failed", "refused", "inUse", "limit", "givenUp");
+    private static final List<String> SUMS = List.of(
+            "instances", "open", "probing", "succeeded", "failed", "refused", "inUse", "limit", "givenUp", OBEYING);
 
     private final List<GuardRegistry> registries = new CopyOnWriteArrayList<>();
     private final Deque<Map<String, GuardStatus>> samples = new ArrayDeque<>();
@@ -52,19 +58,29 @@ public final class GuardRows {
         return all;
     }
 
-    /** Returns the guards of this instance. */
-    public synchronized List<Row> own() {
+    /** Returns the guards of this instance. Other names that can be switched get a row without instances and calls. */
+    public synchronized List<Row> own(Set<String> names, Collection<BreakerSwitch> switches) {
         Map<String, GuardStatus> oldest = samples.size() < SAMPLES ? Map.of() : samples.getFirst();
-        return statuses().values().stream()
-                .map(now -> row(now, oldest.get(now.name())))
-                .toList();
+        Map<String, Row> rows = new TreeMap<>();
+        statuses().forEach((name, now) -> rows.put(name, row(now, oldest.get(name))));
+        names.stream().limit(MAX_GUARDS).forEach(name -> named(rows, name).with(OBEYING, 0));
+        switches.forEach(one -> named(rows, one.name())
+                .with(OBEYING, 1)
+                .with("switch", one.state())
+                .with("switchedBy", one.user())
+                .with("switchedUntil", one.until()));
+        return List.copyOf(rows.values());
+    }
+
+    private static Row named(Map<String, Row> rows, String name) {
+        return rows.computeIfAbsent(name, any -> new Row(TABLE).with("name", name));
     }
 
     private static Row row(GuardStatus now, @Nullable GuardStatus before) {
         return new Row(TABLE)
                 .with("name", now.name())
                 .with("instances", 1)
-                .with("open", now.breaker().equals("open") || now.breaker().equals("forced open") ? 1 : 0)
+                .with("open", List.of("open", "forced open", "switched open").contains(now.breaker()) ? 1 : 0)
                 .with("probing", now.breaker().equals("half open") ? 1 : 0)
                 .with("succeeded", increase(now, before, GuardStatus::succeeded))
                 .with("failed", increase(now, before, GuardStatus::failed))
@@ -78,15 +94,20 @@ public final class GuardRows {
         return Math.max(0, count.apply(now) - (before == null ? 0 : count.apply(before)));
     }
 
-    /** Adds up the guards of several instances. Those with an open breaker come first. */
+    /** Adds up the guards of several instances. Those with an open or switched breaker come first. */
     public static List<Row> sum(List<Row> rows) {
         Map<String, Row> sums = new TreeMap<>();
         for (Row row : Row.select(rows, TABLE)) {
-            Row sum = sums.computeIfAbsent(row.text("name"), name -> new Row(TABLE).with("name", name));
+            Row sum = named(sums, row.text("name"));
+            if (row.has("switch") && !sum.has("switch")) {
+                Stream.of("switch", "switchedBy", "switchedUntil")
+                        .forEach(field -> sum.with(field, row.fields().get(field)));
+            }
             SUMS.forEach(field -> sum.with(field, sum.number(field) + row.number(field)));
         }
         return sums.values().stream()
-                .sorted(Comparator.comparing(row -> row.number("open") + row.number("probing") == 0))
+                .sorted(Comparator.comparing(
+                        row -> row.number("open") + row.number("probing") + row.number(OBEYING) == 0))
                 .toList();
     }
 }

@@ -1,6 +1,7 @@
 package dev.handover.ops.internal.verdict;
 
 import dev.handover.NodeId;
+import dev.handover.guard.internal.BreakerSwitch;
 import dev.handover.logging.internal.Passwords;
 
 /**
@@ -24,6 +25,13 @@ public record Finding(Kind kind, NodeId node, String subject, String text, Strin
     /** Returns the finding that another cluster uses the archive. The text has the remedy. */
     public static Finding sharedArchive(NodeId node, String text) {
         return new Finding(Kind.WARNING, node, "Another cluster writes to the same archive", "", text, 0);
+    }
+
+    /** Returns the finding that a node obeys an operator's switch of a breaker. */
+    public static Finding switched(NodeId node, BreakerSwitch one) {
+        String title = "Breaker " + one.name() + " is " + one.state();
+        String remedy = "When that is no longer needed, resume it on the page or with 'ha-admin guard resume'.";
+        return new Finding(Kind.WARNING, node, title, "It was " + one.describe(), remedy, 0);
     }
 
     /** The kinds, the worst first. Their names are stored in profiles. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.guard.Guard;
 import dev.handover.ops.OpsGuards;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +18,9 @@ class GuardRowsTest {
         rows.add(stock.registry());
         Row older = new Row(GuardRows.TABLE).with("name", "stock");
 
-        assertThat(GuardRows.sum(List.of(rows.own().get(0), older)).get(0).number("givenUp"))
+        assertThat(GuardRows.sum(List.of(rows.own(Set.of(), List.of()).get(0), older))
+                        .get(0)
+                        .number("givenUp"))
                 .isOne();
         assertThat(OpsGuards.item(stock.status()).figures()).containsEntry("given up, still running", 1.0);
     }

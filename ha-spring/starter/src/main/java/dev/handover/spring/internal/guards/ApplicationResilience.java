@@ -58,6 +58,13 @@ public final class ApplicationResilience implements SmartInitializingSingleton {
                 propagators);
     }
 
+    /** Returns a registry without guards for each of the application's registries of circuit breakers. */
+    public static List<GuardRegistry> ofPlainBreakers(ListableBeanFactory beans) {
+        return beans.getBeanProvider(CircuitBreakerRegistry.class).stream()
+                .map(breakers -> GuardRegistry.sharing(breakers, null, null, null))
+                .toList();
+    }
+
     /** Returns the application's registry; null if it has none, or if that bean needs the registry of the guards. */
     private <T> @Nullable T find(Class<T> type) {
         try {

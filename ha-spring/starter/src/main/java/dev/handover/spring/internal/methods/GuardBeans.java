@@ -156,7 +156,8 @@ public final class GuardBeans implements SmartInitializingSingleton {
                 : GuardAdapters.retriesOnlyIdempotent(registry, key);
     }
 
-    private boolean isRegistryInjected() {
+    /** Returns whether a bean of the application can build or find guards in the registry. */
+    public boolean isRegistryInjected() {
         if (beans instanceof ConfigurableBeanFactory factory) {
             for (String bean : beans.getBeanNamesForType(GuardRegistry.class, true, false)) {
                 for (String dependent : factory.getDependentBeans(bean)) {

@@ -1,0 +1,168 @@
+package dev.handover.guard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import dev.handover.guard.internal.BreakerSwitch;
+import dev.handover.guard.internal.ForcedBreakers;
+import io.github.resilience4j.circuitbreaker.CircuitBreaker;
+import io.github.resilience4j.circuitbreaker.CircuitBreaker.State;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What an operator's switch does to the breakers of one instance. */
+class SwitchedBreakerTest {
+    private final CircuitBreakerRegistry breakers = CircuitBreakerRegistry.ofDefaults();
+    private final GuardRegistry registry = GuardRegistry.sharing(breakers, null, null, null);
+    private final Guard guard =
+            Guard.named("payments").in(registry).bulkhead(1).critical().build();
+    private final CircuitBreaker breaker = guard.circuitBreaker().orElseThrow();
+
+    private static BreakerSwitch open(String name) {
+        return new BreakerSwitch(name, true, "ada", Instant.now(), null);
+    }
+
+    private static BreakerSwitch disabled(String name) {
+        return new BreakerSwitch(name, false, "ada", Instant.now(), null);
+    }
+
+    private void apply(BreakerSwitch... switches) {
+        Map<String, BreakerSwitch> all =
+                Stream.of(switches).collect(Collectors.toMap(BreakerSwitch::name, Function.identity()));
+        ForcedBreakers.apply(List.of(registry), all);
+    }
+
+    private GuardOpenException refusal() {
+        return catchThrowableOfType(GuardOpenException.class, () -> guard.run(() -> {}));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "CLOSED, CLOSED",
+        "OPEN, CLOSED",
+        "FORCED_OPEN, FORCED_OPEN",
+        "DISABLED, DISABLED",
+        "METRICS_ONLY, METRICS_ONLY"
+    })
+    void shouldReturnToAStateThatTheApplicationHasSet(State before, State after) {
+        CircuitBreaker plain = breakers.circuitBreaker("plain");
+        switch (before) {
+            case OPEN -> plain.transitionToOpenState();
+            case FORCED_OPEN -> plain.transitionToForcedOpenState();
+            case DISABLED -> plain.transitionToDisabledState();
+            case METRICS_ONLY -> plain.transitionToMetricsOnlyState();
+            default -> plain.transitionToClosedState();
+        }
+        apply(open("payments"));
+        apply();
+        assertThat(plain.getState()).as("another name's switch").isEqualTo(before);
+
+        apply(open("plain"));
+        assertThat(plain.getState()).isEqualTo(State.FORCED_OPEN);
+        apply(disabled("plain"));
+        assertThat(plain.getState()).isEqualTo(State.METRICS_ONLY);
+        apply();
+        assertThat(plain.getState()).isEqualTo(after);
+    }
+
+    @Test
+    void shouldObeyAlthoughTheBreakerHasLeftItsForcedState() {
+        apply(open("payments"));
+        breaker.reset();
+        assertThat(refusal())
+                .hasMessageContaining("switched open by an operator")
+                .hasMessageNotContaining("ada");
+        assertThat(guard.pastBreaker().stage(() -> CompletableFuture.completedFuture(1)))
+                .isCompletedExceptionally();
+        apply(open("payments"));
+        assertThat(breaker.getState()).isEqualTo(State.FORCED_OPEN);
+
+        apply(disabled("payments"));
+        breaker.transitionToForcedOpenState();
+        assertThat(guard.<String>get(() -> "made")).isEqualTo("made");
+        assertThatThrownBy(() -> guard.run(() -> guard.run(() -> {}))).isInstanceOf(GuardFullException.class);
+    }
+
+    @Test
+    void shouldAdviseTheRemainingTimeAndCountAcrossTransitions() {
+        apply(open("payments"));
+        assertThat(refusal().retryAfter()).isEqualTo(Duration.ofSeconds(30));
+        apply(new BreakerSwitch(
+                "payments", true, "ada", Instant.now(), Instant.now().plusSeconds(20)));
+        assertThat(refusal().retryAfter()).isBetween(Duration.ofSeconds(2), Duration.ofSeconds(20));
+        apply();
+        breaker.transitionToForcedOpenState();
+        assertThat(refusal()).isNotNull();
+        breaker.reset();
+
+        assertThat(guard.status().refusedOpen()).isEqualTo(3);
+        assertThat(GuardAdapters.refusedWithoutSwitch(guard)).isOne();
+    }
+
+    @Test
+    void shouldNotBeDownAtAnyMomentOfASwitch() {
+        List<ServiceStatus.State> seen = new ArrayList<>();
+        breaker.getEventPublisher()
+                .onStateTransition(event -> seen.add(guard.serviceStatus().state()));
+        apply(open("payments"));
+        breakers.circuitBreaker("a")
+                .getEventPublisher()
+                .onStateTransition(event -> seen.add(guard.serviceStatus().state()));
+        apply(open("a"));
+
+        assertThat(seen).hasSize(3).doesNotContain(ServiceStatus.State.DOWN);
+    }
+
+    @Test
+    void shouldPauseTheProbesOfAnOpenedGroup() throws Exception {
+        ManualTime time = new ManualTime();
+        List<String> probed = new ArrayList<>();
+        AtomicBoolean fails = new AtomicBoolean(true);
+        try (EndpointGroup<String> group = EndpointGroup.<String>named("stock")
+                .endpoint("a", "a")
+                .endpoint("b", "b")
+                .probe(endpoint -> CompletableFuture.completedFuture(probed.add(endpoint)))
+                .critical()
+                .time(time)
+                .in(registry)
+                .build()) {
+            for (int call = 0; call < 10; call++) {
+                group.idempotent().call(endpoint -> {
+                    if (endpoint.equals("a") && fails.get()) {
+                        throw new IllegalStateException("no connection");
+                    }
+                    return endpoint;
+                });
+            }
+            assertThat(group.endpoints().get(0).ejected()).isTrue();
+
+            apply(open("stock"), disabled("stock.b"));
+            for (int second = 0; second < 10; second++) {
+                time.advance(Duration.ofSeconds(1));
+                NoEndpointException none = catchThrowableOfType(NoEndpointException.class, () -> group.call(to -> to));
+                assertThat(none.retryAfter()).isEqualTo(Duration.ofSeconds(30));
+                assertThat(group.stage(CompletableFuture::completedFuture)).isCompletedExceptionally();
+                assertThat(group.serviceStatus().state()).isEqualTo(ServiceStatus.State.UNKNOWN);
+            }
+            assertThat(probed).isEmpty();
+
+            apply();
+            time.advance(Duration.ofSeconds(1));
+            assertThat(probed).containsExactly("a");
+            assertThat(group.endpoints().get(0).ejected()).isFalse();
+        }
+    }
+}

@@ -1,0 +1,194 @@
+package dev.handover.breakers.internal;
+
+import dev.handover.continuity.Profile;
+import dev.handover.coordination.VersionedRecord;
+import dev.handover.evidence.FlatJson;
+import dev.handover.guard.GuardAdapters;
+import dev.handover.guard.GuardRegistry;
+import dev.handover.guard.internal.BreakerSwitch;
+import dev.handover.guard.internal.ForcedBreakers;
+import dev.handover.internal.Environment;
+import dev.handover.logging.Loggers;
+import dev.handover.replication.HaNode;
+import dev.handover.replication.internal.node.NodeInternals;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Lets the circuit breakers of one instance obey the switches of its cluster. When the node closes, they keep their
+ * last state, so that a stopping instance does not call a partner. Any thread.
+ */
+public final class BreakerSwitches {
+    private static final Logger LOG = Loggers.of(BreakerSwitches.class);
+    private static final String PART = "breakers";
+
+    private final HaNode node;
+    private final Environment environment;
+    private final CopyOnWriteArrayList<GuardRegistry> registries = new CopyOnWriteArrayList<>();
+    private final Set<String> declared = ConcurrentHashMap.newKeySet();
+    private final CompletableFuture<Boolean> firstRead;
+    private volatile @Nullable SwitchStore store;
+    /** The stored switches, each with its end on the monotonic clock. Null until the store has answered. */
+    private volatile @Nullable Map<BreakerSwitch, Long> endNanos;
+
+    private volatile Map<String, BreakerSwitch> current = Map.of();
+    private String published = ""; // guarded by this
+
+    private BreakerSwitches(HaNode node) {
+        this.node = node;
+        environment = NodeInternals.of(node).environment();
+        firstRead = environment.newFuture();
+    }
+
+    /** Returns those of a node. They are empty until {@link #watch} or {@link #follow} is called. */
+    public static BreakerSwitches of(HaNode node) {
+        return NodeInternals.of(node).attached(BreakerSwitches.class, () -> new BreakerSwitches(node));
+    }
+
+    /** Begins to watch the record, unless that is done already. */
+    public synchronized BreakerSwitches watch() {
+        try {
+            if (store == null && !firstRead.isDone()) {
+                store = new SwitchStore(node.records(), environment, this::current);
+                NodeInternals.of(node).closeWithNode(node.records().watch(SwitchStore.NAME, this::take));
+                NodeInternals.of(node).closeWithNode(environment.timers().every(1, TimeUnit.SECONDS, this::apply));
+                node.continuity().profiles().part(PART, this::report);
+            }
+        } catch (UnsupportedOperationException e) {
+            LOG.debug("{} has no switches of breakers, because its store has no records", node.id(), e);
+            firstRead.complete(true);
+        }
+        return this;
+    }
+
+    /** Lets the guards of the registry and the application's breakers obey. */
+    public synchronized void follow(GuardRegistry registry) {
+        try {
+            GuardAdapters.checkVersion();
+        } catch (IllegalStateException e) {
+            LOG.debug("operators cannot switch the breakers of this version of Resilience4j", e);
+            return;
+        }
+        if (registry.circuitBreakers() != null && registries.addIfAbsent(registry)) { // null from a mock
+            ForcedBreakers.followNewBreakers(registry);
+            watch().apply();
+        }
+    }
+
+    /** Returns whether any registry obeys. */
+    public boolean isFollowed() {
+        return !registries.isEmpty();
+    }
+
+    /** Adds the name of a guard that is built at its first call. */
+    public void declare(String name) {
+        declared.add(name);
+    }
+
+    /** Waits until the stored switches apply. If that takes 5 s, it warns and returns. */
+    public void awaitFirstRead() {
+        if (!environment.join(environment.timers().completeOnTimeout(firstRead, false, 5, TimeUnit.SECONDS))) {
+            String effect = "Until it does, this instance ignores breakers that an operator has opened or disabled";
+            LOG.warn("[{}] the configuration store has not answered within 5 s. {}", node.id(), effect);
+        }
+    }
+
+    /** Called by the store, which must not wait for the application's listeners. */
+    private void take(Optional<VersionedRecord> stored) {
+        Map<BreakerSwitch, Long> before = endNanos == null ? Map.of() : endNanos;
+        Map<BreakerSwitch, Long> next = new HashMap<>();
+        try {
+            for (BreakerSwitch one : SwitchStore.decode(stored)) {
+                Duration left = one.until() == null ? Duration.ZERO : Duration.between(environment.now(), one.until());
+                next.put(one, before.getOrDefault(one, environment.nanoTime() + TimeUnit.NANOSECONDS.convert(left)));
+            }
+        } catch (IllegalArgumentException e) {
+            LOG.error("[{}] keeps its breakers as they are, because {}", node.id(), e.getMessage());
+            next = before;
+        }
+        endNanos = next;
+        environment.timers().execute(this::apply);
+    }
+
+    /** Also runs once a second, to end switches and to correct breakers that have left their forced state. */
+    private synchronized void apply() {
+        Map<BreakerSwitch, Long> stored = endNanos;
+        if (stored == null) {
+            return;
+        }
+        Map<String, BreakerSwitch> next = new TreeMap<>();
+        stored.forEach((one, end) -> {
+            if (one.until() == null || environment.nanoTime() - end < 0) {
+                next.put(one.name(), one);
+            }
+        });
+        if (isFollowed()) { // an application without guards may lack Resilience4j
+            ForcedBreakers.apply(registries, next);
+        }
+        current.keySet().stream()
+                .filter(name -> !next.containsKey(name))
+                .forEach(name -> LOG.info("[{}] breaker '{}' is no longer switched", node.id(), name));
+        next.values().stream()
+                .filter(one -> !one.equals(current.get(one.name())))
+                .forEach(one -> LOG.warn("[{}] breaker '{}' is {}", node.id(), one.name(), one.describe()));
+        current = Collections.unmodifiableMap(next);
+        firstRead.complete(true);
+        String report = report();
+        if (!report.equals(published)) {
+            published = report;
+            node.continuity().profiles().changed();
+        }
+    }
+
+    /** Returns the switches that this instance obeys now, sorted by name. */
+    public Collection<BreakerSwitch> current() {
+        return current.values();
+    }
+
+    /** Returns the age of the oldest switch without an end; 0 if there is none. */
+    public double endlessSeconds() {
+        Stream<BreakerSwitch> endless = current().stream().filter(one -> one.until() == null);
+        long since = endless.mapToLong(one -> one.since().toEpochMilli()).min().orElse(Long.MAX_VALUE);
+        return Math.max(0, environment.currentTimeMillis() - since) / 1e3;
+    }
+
+    /** Returns the names that this instance has, and those that are switched. */
+    public Set<String> names() {
+        Set<String> names = new TreeSet<>(declared);
+        registries.forEach(registry -> names.addAll(ForcedBreakers.names(registry)));
+        names.addAll(current.keySet());
+        names.remove(""); // from a mock of a guard
+        return names;
+    }
+
+    /** Returns the record of the switches; null if the store has no records. */
+    public @Nullable SwitchStore store() {
+        return store;
+    }
+
+    private String report() {
+        Map<String, @Nullable Object> all = new TreeMap<>();
+        names().forEach(name -> all.put(name, null));
+        current().forEach(one -> all.put(one.name(), one.since().toEpochMilli()));
+        return all.isEmpty() ? "" : FlatJson.write(all);
+    }
+
+    /** Returns the names that a node has published, each with the beginning of the switch that it obeys, or null. */
+    public static Map<String, @Nullable Object> published(Profile profile) {
+        return FlatJson.read(profile.part(PART).orElse("{}"));
+    }
+}
