@@ -53,6 +53,9 @@ record GuardCommands(String verb, Arguments arguments) {
                         row.with("obeying", obeying(one, all).count()).with("instances", instances));
             }
             output.print("guards", List.copyOf(rows.values()));
+            if (rows.isEmpty()) {
+                output.say("no instance has reported a breaker" + Store.clusters(store));
+            }
             return ExitCode.DONE;
         }
         String name = arguments.words().get(0);

@@ -42,7 +42,7 @@ final class ClusterSearch {
     private CompletableFuture<?> visit(String cluster) {
         Paths paths = new Paths(chroot + "/" + cluster);
         return children(paths.root()).thenCompose(names -> {
-            if (names.contains("groups") && names.contains("nodes")) {
+            if ((names.contains("groups") || names.contains("records")) && names.contains("nodes")) {
                 return nameOfNodes(paths).thenAccept(name -> found.put(cluster, name));
             }
             return cluster.contains("/")
