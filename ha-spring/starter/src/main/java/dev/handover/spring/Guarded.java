@@ -34,6 +34,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * the guard. Retries run on the same thread.
  * <li>A method that returns a {@code Mono}, {@code Flux} or another reactive type is called, and guarded, at each
  * subscription.
+ * <li>A suspending function of Kotlin is guarded until it ends, and cancelled at the time limit. Its fallback must
+ * suspend, too. This needs {@code kotlinx-coroutines-reactor} and {@code kotlin-reflect}.
  * <li>Any other method runs on the caller's thread, which is not interrupted, so its client needs a time-out.
  * Refusals are thrown as
  * {@link dev.handover.guard.GuardRefusedException}.

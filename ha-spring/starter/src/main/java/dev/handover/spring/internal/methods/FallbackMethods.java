@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.MethodParameter;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -27,7 +29,7 @@ final class FallbackMethods {
     FallbackMethods(Class<?> type, Method guarded, String name) {
         for (Method method : ReflectionUtils.getAllDeclaredMethods(ClassUtils.getUserClass(type))) {
             if (method.getName().equals(name) && !method.equals(guarded) && fits(method, guarded)) {
-                Class<?> handled = method.getParameterTypes()[method.getParameterCount() - 1];
+                Class<?> handled = parameters(method)[parameters(method).length - 1];
                 Method other = byException.putIfAbsent(handled, method);
                 if (other != null && other.getParameterCount() != method.getParameterCount()) {
                     throw new IllegalArgumentException(
@@ -40,13 +42,27 @@ final class FallbackMethods {
         }
     }
 
+    /** Returns the types of the parameters, without the continuation of a suspending function. */
+    private static Class<?>[] parameters(Method method) {
+        int count = method.getParameterCount() - (KotlinDetector.isSuspendingFunction(method) ? 1 : 0);
+        return Arrays.copyOf(method.getParameterTypes(), count);
+    }
+
+    /** Returns the type of the result. That of a suspending function is not in its signature. */
+    private static Class<?> result(Method method) {
+        return KotlinDetector.isSuspendingFunction(method)
+                ? ClassUtils.resolvePrimitiveIfNecessary(new MethodParameter(method, -1).getParameterType())
+                : method.getReturnType();
+    }
+
     private static boolean fits(Method fallback, Method guarded) {
-        Class<?>[] parameters = fallback.getParameterTypes();
+        Class<?>[] parameters = parameters(fallback);
         int last = parameters.length - 1;
         return last >= 0
                 && Throwable.class.isAssignableFrom(parameters[last])
-                && guarded.getReturnType().isAssignableFrom(fallback.getReturnType())
-                && (last == 0 || Arrays.equals(Arrays.copyOf(parameters, last), guarded.getParameterTypes()));
+                && KotlinDetector.isSuspendingFunction(fallback) == KotlinDetector.isSuspendingFunction(guarded)
+                && result(guarded).isAssignableFrom(result(fallback))
+                && (last == 0 || Arrays.equals(Arrays.copyOf(parameters, last), parameters(guarded)));
     }
 
     /** Refuses the start if the fallback that the annotation names cannot be called. */
@@ -59,7 +75,7 @@ final class FallbackMethods {
         try {
             new FallbackMethods(type, on.method(), name);
         } catch (IllegalArgumentException e) {
-            String parameters = Stream.of(on.method().getParameterTypes())
+            String parameters = Stream.of(parameters(on.method()))
                     .map(each -> each.getSimpleName() + ", ")
                     .collect(Collectors.joining());
             throw UnprotectedMethods.refusal(
@@ -67,7 +83,10 @@ final class FallbackMethods {
                     bean,
                     String.valueOf(e.getMessage()),
                     "Declare one for each type of exception in the same class, such as "
-                            + on.method().getReturnType().getSimpleName() + " " + name + "(" + parameters
+                            + (KotlinDetector.isSuspendingFunction(on.method())
+                                    ? "suspend fun"
+                                    : on.method().getReturnType().getSimpleName())
+                            + " " + name + "(" + parameters
                             + "Exception).");
         }
     }
@@ -86,10 +105,12 @@ final class FallbackMethods {
         for (Class<?> type = given.getClass(); type != null; type = type.getSuperclass()) {
             Method fallback = byException.get(type);
             if (fallback != null) {
-                @Nullable
-                Object[] arguments =
-                        Arrays.copyOf(invocation.getArguments(), fallback.getParameterCount(), Object[].class);
-                arguments[arguments.length - 1] = given;
+                @Nullable Object[] original = invocation.getArguments();
+                @Nullable Object[] arguments = Arrays.copyOf(original, fallback.getParameterCount(), Object[].class);
+                if (KotlinDetector.isSuspendingFunction(fallback)) {
+                    arguments[arguments.length - 1] = original[original.length - 1]; // has the caller's context
+                }
+                arguments[parameters(fallback).length - 1] = given;
                 return AopUtils.invokeJoinpointUsingReflection(receiver(fallback, invocation), fallback, arguments);
             }
         }

@@ -136,14 +136,17 @@ public final class MethodProtection
             CatchUpRule.scheduled(method.method());
         }
         PartitionMethods.checkParameter(method, bean);
-        String answer = ReturnKind.obstacle(method.method());
+        boolean maySuspend = method.kind() == Protection.GUARDED;
+        String answer = ReturnKind.obstacle(method.method(), maySuspend);
         if (answer != null) {
             throw UnprotectedMethods.refusal(
                     method,
                     bean,
                     "the method " + answer,
                     KotlinDetector.isSuspendingFunction(method.method())
-                            ? "Remove 'suspend', and put the body into runBlocking { ... }."
+                            ? maySuspend
+                                    ? "Add org.jetbrains.kotlinx:kotlinx-coroutines-reactor and org.jetbrains.kotlin:kotlin-reflect."
+                                    : "Remove 'suspend', and put the body into runBlocking { ... }."
                             : "Return the result itself, a CompletionStage, a CompletableFuture, a Future, or a Mono or Flux.");
         }
         for (Parameter parameter : method.method().getParameters()) {

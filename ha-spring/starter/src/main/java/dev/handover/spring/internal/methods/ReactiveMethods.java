@@ -11,6 +11,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.MethodParameter;
 import org.springframework.core.ReactiveAdapter;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
@@ -103,6 +105,11 @@ final class ReactiveMethods {
     }
 
     static ReactiveAdapter adapter(Method method) {
-        return Objects.requireNonNull(ReturnKind.adapter(method.getReturnType()));
+        Class<?> type = method.getReturnType();
+        if (KotlinDetector.isSuspendingFunction(method)) {
+            String result = new MethodParameter(method, -1).getParameterType().getName();
+            type = result.equals("kotlinx.coroutines.flow.Flow") ? Flux.class : Mono.class;
+        }
+        return Objects.requireNonNull(ReturnKind.adapter(type));
     }
 }

@@ -21,11 +21,18 @@ enum ReturnKind {
     /** The work begins when the returned publisher is subscribed to, and again at each further subscription. */
     PUBLISHER;
 
-    private static final boolean REACTOR =
-            ClassUtils.isPresent("reactor.core.publisher.Flux", ReturnKind.class.getClassLoader());
+    private static final boolean REACTOR = isPresent("reactor.core.publisher.Flux");
 
+    private static boolean isPresent(String type) {
+        return ClassUtils.isPresent(type, ReturnKind.class.getClassLoader());
+    }
+
+    /** Spring passes the call of a suspending function through its interceptors as a publisher. */
     static ReturnKind of(Method method) {
         Class<?> type = method.getReturnType();
+        if (KotlinDetector.isSuspendingFunction(method)) {
+            return PUBLISHER;
+        }
         if (CompletionStage.class.isAssignableFrom(type)) {
             return STAGE;
         }
@@ -45,12 +52,15 @@ enum ReturnKind {
     /**
      * Returns why the end of the method's work cannot be observed, as the end of a sentence about the method.
      *
+     * @param maySuspend whether the annotation supports Kotlin's suspending functions
      * @return null if it can be observed
      */
-    static @Nullable String obstacle(Method method) {
+    static @Nullable String obstacle(Method method, boolean maySuspend) {
         Class<?> type = method.getReturnType();
         if (KotlinDetector.isSuspendingFunction(method)) {
-            return "is a suspending function, whose end is not seen";
+            boolean isAdapted =
+                    isPresent("kotlinx.coroutines.reactor.MonoKt") && isPresent("kotlin.reflect.full.KClasses");
+            return maySuspend && isAdapted ? null : "is a suspending function, whose end is not seen";
         }
         switch (of(method)) {
             case STAGE, FUTURE -> {
