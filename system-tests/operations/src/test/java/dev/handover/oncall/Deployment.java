@@ -170,6 +170,16 @@ final class Deployment implements AutoCloseable {
                 TimeUnit.MILLISECONDS);
     }
 
+    /** Returns the status with which an instance answers a customer who bypasses the balancer. */
+    int status(int number, String path) {
+        return send(request(ports.get(number), path)).statusCode();
+    }
+
+    /** Returns a bean of an instance. */
+    <T> T bean(int number, Class<T> type) {
+        return instances.get(number).getBean(type);
+    }
+
     /** Runs the manual's command for scripts. */
     String typeCommand() throws IOException {
         return Program.of("sh", "-c", block("sh").replace("10.0.0.100:8081", "127.0.0.1:" + operations))

@@ -3,6 +3,9 @@ package dev.handover.oncall;
 import dev.handover.spring.Guarded;
 import dev.handover.spring.LeaderOnly;
 import jakarta.servlet.http.HttpSession;
+import java.time.Instant;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -21,6 +24,9 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 class Shop {
     static final String ERROR = "the bank refuses <img src=x onerror=alert(1)>";
+
+    /** The times of the calls that have reached the partner behind {@link #stock}, from all instances. */
+    static final Queue<Instant> STOCK_CALLS = new ConcurrentLinkedQueue<>();
 
     private final String version;
 
@@ -47,6 +53,7 @@ class Shop {
     @Guarded("stock")
     @GetMapping("/stock")
     public String stock() {
+        STOCK_CALLS.add(Instant.now());
         return "7";
     }
 
