@@ -1,8 +1,6 @@
 package dev.handover.guard;
 
-import dev.handover.guard.internal.BreakerSwitch;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -45,16 +43,6 @@ public final class GuardAdapters {
     public static <T extends @Nullable Object> CompletableFuture<T> recover(
             Guard guard, CompletableFuture<T> call, Function<Exception, CompletionStage<T>> fallback) {
         return Fallbacks.recover(guard.layers().shared, call, fallback);
-    }
-
-    /** Returns the operators' switches that the guards of a registry obey, by name. */
-    public static Map<String, BreakerSwitch> switches(GuardRegistry registry) {
-        return registry.switches;
-    }
-
-    /** Replaces those switches. */
-    public static void obey(GuardRegistry registry, Map<String, BreakerSwitch> switches) {
-        registry.switches = switches;
     }
 
     /** Returns the application's registry of circuit breakers, or else that of the guards. */

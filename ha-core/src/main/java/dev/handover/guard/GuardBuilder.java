@@ -1,7 +1,7 @@
 package dev.handover.guard;
 
 import dev.handover.FencedException;
-import dev.handover.guard.internal.BreakerSwitch;
+import dev.handover.guard.internal.ForcedBreakers;
 import io.github.resilience4j.bulkhead.Bulkhead;
 import io.github.resilience4j.bulkhead.BulkheadConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
@@ -323,7 +323,7 @@ public final class GuardBuilder {
         return new Layers(
                 name,
                 group,
-                () -> BreakerSwitch.find(target.switches, name, group),
+                ForcedBreakers.switchOf(target, name, group),
                 time,
                 newBreaker,
                 openUntil,

@@ -1,6 +1,5 @@
 package dev.handover.guard;
 
-import dev.handover.guard.internal.BreakerSwitch;
 import io.github.resilience4j.bulkhead.BulkheadRegistry;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.github.resilience4j.core.ContextPropagator;
@@ -35,9 +34,6 @@ public final class GuardRegistry {
     private final List<AutoCloseable> groups = new CopyOnWriteArrayList<>();
 
     final ApplicationRegistries application;
-
-    /** The operators' switches by name. Each call reads this field. The maps are never changed. */
-    volatile Map<String, BreakerSwitch> switches = Map.of();
 
     private GuardRegistry(
             @Nullable CircuitBreakerRegistry circuitBreakers,

@@ -96,6 +96,8 @@ class ManualFragmentsTest {
             "assertThat(Continuity.of(node).proofs()).isNotEmpty();",
             ".continuityTargets(",
             "",
+            "\"open-guard\"",
+            "Await.until(\"the switch\", () -> prices.status().breaker().equals(\"switched open\")); model.close();",
             "new GuardMetrics",
             "assertThat(registry.getMeters()).isNotEmpty(); registry.clear();",
             "new HandoverMetrics",

@@ -5,7 +5,6 @@ import dev.handover.guard.GuardAdapters;
 import dev.handover.guard.GuardRegistry;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker.State;
-import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -14,6 +13,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.WeakHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,21 @@ public final class ForcedBreakers {
     /** One for the process, because several registries, or a node and its successor, can share a breaker. */
     private static final Map<CircuitBreaker, Forced> FORCED = Collections.synchronizedMap(new WeakHashMap<>());
 
+    /** The switches that each registry obeys, by name. They are kept here, because a registry is public API. */
+    private static final Map<GuardRegistry, AtomicReference<Map<String, BreakerSwitch>>> OBEYED =
+            Collections.synchronizedMap(new WeakHashMap<>());
+
     private ForcedBreakers() {}
+
+    private static AtomicReference<Map<String, BreakerSwitch>> obeyed(GuardRegistry registry) {
+        return OBEYED.computeIfAbsent(registry, any -> new AtomicReference<>(Map.of()));
+    }
+
+    /** Returns what gives the present switch of a guard, with one volatile read. */
+    public static Supplier<@Nullable BreakerSwitch> switchOf(GuardRegistry registry, String name, String group) {
+        AtomicReference<Map<String, BreakerSwitch>> all = obeyed(registry);
+        return () -> BreakerSwitch.find(all.get(), name, group);
+    }
 
     /** The state that a switch has given a breaker, and the one to return to. */
     private static final class Forced {
@@ -51,10 +66,12 @@ public final class ForcedBreakers {
 
     /** Lets breakers that the application creates later obey before their first call. */
     public static void followNewBreakers(GuardRegistry registry) {
-        CircuitBreakerRegistry breakers = GuardAdapters.applicationBreakers(registry);
-        breakers.getEventPublisher()
-                .onEntryAdded(event -> set(event.getAddedEntry(), "", GuardAdapters.switches(registry)))
-                .onEntryReplaced(event -> set(event.getNewEntry(), "", GuardAdapters.switches(registry)));
+        GuardAdapters.applicationBreakers(registry)
+                .getEventPublisher()
+                .onEntryAdded(
+                        event -> set(event.getAddedEntry(), "", obeyed(registry).get()))
+                .onEntryReplaced(
+                        event -> set(event.getNewEntry(), "", obeyed(registry).get()));
     }
 
     /** Applies these switches, and ends all others. Calls the application's listeners of the breakers. */
@@ -62,9 +79,9 @@ public final class ForcedBreakers {
         Map<CircuitBreaker, String> groups = new LinkedHashMap<>();
         for (GuardRegistry registry : registries) {
             // A guard whose breaker is forced open without a switch counts as down. So a switch ends after its state.
-            Map<String, BreakerSwitch> both = new HashMap<>(GuardAdapters.switches(registry));
+            Map<String, BreakerSwitch> both = new HashMap<>(obeyed(registry).get());
             both.putAll(switches);
-            GuardAdapters.obey(registry, both);
+            obeyed(registry).set(both);
             GuardAdapters.applicationBreakers(registry)
                     .getAllCircuitBreakers()
                     .forEach(breaker -> groups.putIfAbsent(breaker, ""));
@@ -73,7 +90,7 @@ public final class ForcedBreakers {
             }
         }
         groups.forEach((breaker, group) -> set(breaker, group, switches));
-        registries.forEach(registry -> GuardAdapters.obey(registry, switches));
+        registries.forEach(registry -> obeyed(registry).set(switches));
     }
 
     private static void set(CircuitBreaker breaker, String group, Map<String, BreakerSwitch> switches) {
@@ -84,14 +101,13 @@ public final class ForcedBreakers {
         }
     }
 
-    /** Returns the names of the guards, groups of endpoints and the application's own breakers. */
+    /** Returns the names of the guards, groups of endpoints and the application's own breakers. One may be empty. */
     public static Set<String> names(GuardRegistry registry) {
         Set<String> names = new TreeSet<>();
         GuardAdapters.applicationBreakers(registry).getAllCircuitBreakers().forEach(one -> names.add(one.getName()));
         for (Guard guard : registry.guards()) {
             Collections.addAll(names, guard.name(), GuardAdapters.group(guard));
         }
-        names.remove("");
         return names;
     }
 }

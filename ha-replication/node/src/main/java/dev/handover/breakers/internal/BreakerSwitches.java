@@ -35,6 +35,7 @@ import org.slf4j.Logger;
 public final class BreakerSwitches {
     private static final Logger LOG = Loggers.of(BreakerSwitches.class);
     private static final String PART = "breakers";
+    private static final int MAX_NAMES = 500;
 
     private final HaNode node;
     private final Environment environment;
@@ -46,7 +47,6 @@ public final class BreakerSwitches {
     private volatile @Nullable Map<BreakerSwitch, Long> endNanos;
 
     private volatile Map<String, BreakerSwitch> current = Map.of();
-    private String published = ""; // guarded by this
 
     private BreakerSwitches(HaNode node) {
         this.node = node;
@@ -62,7 +62,7 @@ public final class BreakerSwitches {
     /** Begins to watch the record, unless that is done already. */
     public synchronized BreakerSwitches watch() {
         try {
-            if (store == null && !firstRead.isDone()) {
+            if (store == null && !NodeInternals.of(node).jobs().isClosed()) {
                 store = new SwitchStore(node.records(), environment, this::current);
                 NodeInternals.of(node).closeWithNode(node.records().watch(SwitchStore.NAME, this::take));
                 NodeInternals.of(node).closeWithNode(environment.timers().every(1, TimeUnit.SECONDS, this::apply));
@@ -145,13 +145,11 @@ public final class BreakerSwitches {
         next.values().stream()
                 .filter(one -> !one.equals(current.get(one.name())))
                 .forEach(one -> LOG.warn("[{}] breaker '{}' is {}", node.id(), one.name(), one.describe()));
-        current = Collections.unmodifiableMap(next);
-        firstRead.complete(true);
-        String report = report();
-        if (!report.equals(published)) {
-            published = report;
+        if (!next.equals(current)) {
+            current = Collections.unmodifiableMap(next);
             node.continuity().profiles().changed();
         }
+        firstRead.complete(true);
     }
 
     /** Returns the switches that this instance obeys now, sorted by name. */
@@ -166,12 +164,15 @@ public final class BreakerSwitches {
         return Math.max(0, environment.currentTimeMillis() - since) / 1e3;
     }
 
-    /** Returns the names that this instance has, and those that are switched. */
+    /** Returns the names that this instance has, at most 500, and those that are switched. */
     public Set<String> names() {
-        Set<String> names = new TreeSet<>(declared);
-        registries.forEach(registry -> names.addAll(ForcedBreakers.names(registry)));
-        names.addAll(current.keySet());
-        names.remove(""); // from a mock of a guard
+        Stream<String> built = registries.stream().flatMap(registry -> ForcedBreakers.names(registry).stream());
+        Set<String> names = new TreeSet<>(current.keySet());
+        Stream.concat(declared.stream(), built)
+                .filter(name -> !name.isEmpty())
+                .distinct()
+                .limit(MAX_NAMES)
+                .forEach(names::add);
         return names;
     }
 

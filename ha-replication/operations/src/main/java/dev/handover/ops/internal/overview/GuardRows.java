@@ -63,7 +63,7 @@ public final class GuardRows {
         Map<String, GuardStatus> oldest = samples.size() < SAMPLES ? Map.of() : samples.getFirst();
         Map<String, Row> rows = new TreeMap<>();
         statuses().forEach((name, now) -> rows.put(name, row(now, oldest.get(name))));
-        names.stream().limit(MAX_GUARDS).forEach(name -> named(rows, name).with(OBEYING, 0));
+        names.forEach(name -> named(rows, name).with(OBEYING, 0));
         switches.forEach(one -> named(rows, one.name())
                 .with(OBEYING, 1)
                 .with("switch", one.state())
