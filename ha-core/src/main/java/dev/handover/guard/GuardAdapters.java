@@ -1,5 +1,6 @@
 package dev.handover.guard;
 
+import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -42,6 +43,21 @@ public final class GuardAdapters {
     public static <T extends @Nullable Object> CompletableFuture<T> recover(
             Guard guard, CompletableFuture<T> call, Function<Exception, CompletionStage<T>> fallback) {
         return Fallbacks.recover(guard.layers().shared, call, fallback);
+    }
+
+    /** Returns the application's registry of circuit breakers, or else that of the guards. */
+    public static CircuitBreakerRegistry applicationBreakers(GuardRegistry registry) {
+        return registry.application.circuitBreakers;
+    }
+
+    /** Returns the name of the group to whose endpoint the guard belongs; empty if there is none. */
+    public static String group(Guard guard) {
+        return guard.layers().group;
+    }
+
+    /** Returns the number of calls that the breaker has refused, except for those that a switch has refused. */
+    public static long refusedWithoutSwitch(Guard guard) {
+        return guard.layers().refusedOpen.sum();
     }
 
     /** Returns whether the guard has a retry that applies only to idempotent calls. */
