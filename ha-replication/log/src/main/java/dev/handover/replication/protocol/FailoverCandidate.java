@@ -94,7 +94,8 @@ final class FailoverCandidate {
 
     /**
      * R18: returns whether a stop lets this replica take over. Where new instances replace lost members, a stopping
-     * member objects to that (D3), so it must be able to lead them itself. A group on disks waits for its leader instead.
+     * member objects to that (D3), so it must be able to lead them itself. A group on disks waits for its leader
+     * instead.
      */
     boolean isCandidate() {
         Configuration configuration = agent.configuration();

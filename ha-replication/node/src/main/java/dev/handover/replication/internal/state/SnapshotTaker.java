@@ -99,8 +99,8 @@ public final class SnapshotTaker {
 
     /**
      * O8: returns the index before which this build may not be able to replay the commands. It is that of the last
-     * snapshot that came from another build, has replaced a wrong state, or was requested by a caller. Snapshots pass it
-     * on within a build. Any thread.
+     * snapshot that came from another build, has replaced a wrong state, or was requested by a caller. Snapshots pass
+     * it on within a build. Any thread.
      */
     public long neededIndex() {
         return neededIndex;
