@@ -245,7 +245,7 @@ public final class OpsModel implements AutoCloseable {
         BreakerSwitches switches = BreakerSwitches.of(node);
         boolean isFirst = !switches.isFollowed();
         switches.follow(registry);
-        if (isFirst && switches.isFollowed()) {
+        if (isFirst) {
             switches.awaitFirstRead();
         }
         Registration shown = items(OpsGuards.guards(registry));

@@ -99,9 +99,10 @@ public final class BreakerSwitches {
         declared.add(name);
     }
 
-    /** Waits until the stored switches apply. If that takes 5 s, it warns and returns. */
+    /** Waits until the stored switches apply, if any registry obeys. If that takes 5 s, it warns and returns. */
     public void awaitFirstRead() {
-        if (!environment.join(environment.timers().completeOnTimeout(firstRead, false, 5, TimeUnit.SECONDS))) {
+        if (isFollowed()
+                && !environment.join(environment.timers().completeOnTimeout(firstRead, false, 5, TimeUnit.SECONDS))) {
             String effect = "Until it does, this instance ignores breakers that an operator has opened or disabled";
             LOG.warn("[{}] the configuration store has not answered within 5 s. {}", node.id(), effect);
         }
