@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.WeakHashMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,19 +25,22 @@ public final class ForcedBreakers {
     private static final Map<CircuitBreaker, Forced> FORCED = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** The switches that each registry obeys, by name. They are kept here, because a registry is public API. */
-    private static final Map<GuardRegistry, AtomicReference<Map<String, BreakerSwitch>>> OBEYED =
-            Collections.synchronizedMap(new WeakHashMap<>());
+    private static final Map<GuardRegistry, Obeyed> OBEYED = Collections.synchronizedMap(new WeakHashMap<>());
 
     private ForcedBreakers() {}
 
-    private static AtomicReference<Map<String, BreakerSwitch>> obeyed(GuardRegistry registry) {
-        return OBEYED.computeIfAbsent(registry, any -> new AtomicReference<>(Map.of()));
+    private static final class Obeyed {
+        volatile Map<String, BreakerSwitch> switches = Map.of();
+    }
+
+    private static Obeyed obeyed(GuardRegistry registry) {
+        return OBEYED.computeIfAbsent(registry, any -> new Obeyed());
     }
 
     /** Returns what gives the present switch of a guard, with one volatile read. */
     public static Supplier<@Nullable BreakerSwitch> switchOf(GuardRegistry registry, String name, String group) {
-        AtomicReference<Map<String, BreakerSwitch>> all = obeyed(registry);
-        return () -> BreakerSwitch.find(all.get(), name, group);
+        Obeyed all = obeyed(registry);
+        return () -> BreakerSwitch.find(all.switches, name, group);
     }
 
     /** The state that a switch has given a breaker, and the one to return to. */
@@ -68,10 +70,8 @@ public final class ForcedBreakers {
     public static void followNewBreakers(GuardRegistry registry) {
         GuardAdapters.applicationBreakers(registry)
                 .getEventPublisher()
-                .onEntryAdded(
-                        event -> set(event.getAddedEntry(), "", obeyed(registry).get()))
-                .onEntryReplaced(
-                        event -> set(event.getNewEntry(), "", obeyed(registry).get()));
+                .onEntryAdded(event -> set(event.getAddedEntry(), "", obeyed(registry).switches))
+                .onEntryReplaced(event -> set(event.getNewEntry(), "", obeyed(registry).switches));
     }
 
     /** Applies these switches, and ends all others. Calls the application's listeners of the breakers. */
@@ -79,9 +79,9 @@ public final class ForcedBreakers {
         Map<CircuitBreaker, String> groups = new LinkedHashMap<>();
         for (GuardRegistry registry : registries) {
             // A guard whose breaker is forced open without a switch counts as down. So a switch ends after its state.
-            Map<String, BreakerSwitch> both = new HashMap<>(obeyed(registry).get());
+            Map<String, BreakerSwitch> both = new HashMap<>(obeyed(registry).switches);
             both.putAll(switches);
-            obeyed(registry).set(both);
+            obeyed(registry).switches = both;
             GuardAdapters.applicationBreakers(registry)
                     .getAllCircuitBreakers()
                     .forEach(breaker -> groups.putIfAbsent(breaker, ""));
@@ -90,7 +90,7 @@ public final class ForcedBreakers {
             }
         }
         groups.forEach((breaker, group) -> set(breaker, group, switches));
-        registries.forEach(registry -> obeyed(registry).set(switches));
+        registries.forEach(registry -> obeyed(registry).switches = switches);
     }
 
     private static void set(CircuitBreaker breaker, String group, Map<String, BreakerSwitch> switches) {
