@@ -15,7 +15,7 @@ import org.slf4j.Logger;
  */
 final class ClientErrors {
     private static final Logger LOG = Loggers.of(ClientErrors.class);
-    private static final int MAX_CAUSES = 5;
+    static final int MAX_CAUSES = 5;
     private static final int REQUEST_TIMEOUT = 408;
     private static final int TOO_MANY_REQUESTS = 429;
 

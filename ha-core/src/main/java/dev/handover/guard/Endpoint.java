@@ -203,7 +203,7 @@ final class Endpoint<T> {
             if (!counts(answered)) {
                 return;
             }
-            if (failure instanceof GuardRefusedException) { // by another guard, within the call
+            if (failure instanceof GuardRefusedException || Layers.isBySwitch(failure)) { // refused within the call
                 detector.abandoned(number, 0, probe);
             } else if (answered) {
                 if (lastResort) {

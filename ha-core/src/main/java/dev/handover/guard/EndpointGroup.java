@@ -134,7 +134,12 @@ public final class EndpointGroup<T> implements AutoCloseable {
                             + (refusal == null
                                     ? ""
                                     : ", and guard '" + refusal.guard() + "' is "
-                                            + (refusal instanceof GuardFullException ? "full" : "open")));
+                                            + (refusal instanceof GuardFullException ? "full" : "open")),
+                    isSwitchedOpen());
+        }
+
+        boolean isSwitchedOpen() {
+            return endpoints.stream().anyMatch(each -> each.guard.layers().isSwitchedOpen());
         }
     }
 
@@ -300,12 +305,12 @@ public final class EndpointGroup<T> implements AutoCloseable {
      * while an operator has opened the breaker of an endpoint.
      */
     public ServiceStatus serviceStatus() {
-        boolean wasSwitchedOpen = isSwitchedOpen(); // before and after, as in Layers.status
+        boolean wasSwitchedOpen = shared.isSwitchedOpen(); // before and after, as in Layers.status
         List<String> away = shared.endpoints.stream()
                 .filter(Endpoint::isLost)
                 .map(endpoint -> endpoint.name)
                 .toList();
-        if (wasSwitchedOpen || isSwitchedOpen()) {
+        if (wasSwitchedOpen || shared.isSwitchedOpen()) {
             return BreakerProbe.SWITCHED_OPEN;
         } else if (away.size() == shared.endpoints.size()) {
             return shared.lastResort.probeAll() || shared.endpoints.stream().noneMatch(Endpoint::isDue)
@@ -320,10 +325,6 @@ public final class EndpointGroup<T> implements AutoCloseable {
         return guards.stream().allMatch(guard -> guard.succeeded() == 0)
                 ? new ServiceStatus(State.UNKNOWN, "no call has succeeded yet")
                 : new ServiceStatus(State.UP, "no endpoint is left out");
-    }
-
-    private boolean isSwitchedOpen() {
-        return shared.endpoints.stream().anyMatch(each -> each.guard.layers().isSwitchedOpen());
     }
 
     /**

@@ -24,6 +24,7 @@ public final class GuardOpenException extends GuardRefusedException {
     /** The message does not name the user, because it can reach the application's clients. */
     GuardOpenException(String guard, BreakerSwitch decision) {
         this(guard, "switched open by an operator", retryAfter(decision.until()));
+        bySwitch = true;
     }
 
     private static Duration retryAfter(@Nullable Instant until) {

@@ -13,6 +13,8 @@ public abstract class GuardRefusedException extends HandoverException {
 
     private final String guard;
     private final Duration retryAfter;
+    /** Whether an operator's switch has caused this refusal. Only constructors set it. */
+    boolean bySwitch;
 
     GuardRefusedException(String guard, Duration retryAfter, String message) {
         super(Retry.SAFE, message);

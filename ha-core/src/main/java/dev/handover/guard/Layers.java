@@ -3,6 +3,7 @@ package dev.handover.guard;
 import dev.handover.FencedException;
 import dev.handover.HandoverException;
 import dev.handover.guard.internal.BreakerSwitch;
+import dev.handover.guard.internal.ForcedBreakers;
 import dev.handover.logging.Loggers;
 import io.github.resilience4j.bulkhead.Bulkhead;
 import io.github.resilience4j.bulkhead.BulkheadFullException;
@@ -20,6 +21,7 @@ import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,6 +32,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -294,6 +297,10 @@ final class Layers implements BlockingCall.Counter {
     }
 
     void failed(@Nullable Bulkhead held, long nanos, long stamp, Throwable failure) {
+        if (isBySwitch(failure)) { // otherwise the switch would open this breaker on all instances
+            abandoned(held);
+            return;
+        }
         leave(held, -1);
         if (isAnswer(failure)) {
             answered(nanos);
@@ -303,6 +310,15 @@ final class Layers implements BlockingCall.Counter {
         notifyLayer(breaker, known -> known.onError(elapsed(nanos, stamp), TimeUnit.NANOSECONDS, failure));
         notifyLayer(limiter, known -> known.onError(failure));
         notifyLayer(shared.rateLimiter(), known -> known.onError(failure));
+    }
+
+    /** Returns whether the failure, or one of its first causes, is a refusal because of an operator's switch. */
+    static boolean isBySwitch(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(ClientErrors.MAX_CAUSES)
+                .anyMatch(cause -> cause instanceof CallNotPermittedException plain
+                        ? ForcedBreakers.isSwitchedOpen(plain.getCausingCircuitBreakerName())
+                        : cause instanceof GuardRefusedException refusal && refusal.bySwitch);
     }
 
     private void answered(long nanos) {

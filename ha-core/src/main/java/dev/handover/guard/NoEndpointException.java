@@ -9,11 +9,13 @@ import java.time.Duration;
 public final class NoEndpointException extends GuardRefusedException {
     private static final long serialVersionUID = 1L;
 
-    NoEndpointException(String group, Duration retryAfter, String why) {
+    NoEndpointException(String group, Duration retryAfter, String why, boolean bySwitch) {
         super(
                 group,
                 retryAfter,
-                "no endpoint of '" + group + "' can be called: " + why + "; try again in " + retryAfter.toMillis()
-                        + " ms");
+                "no endpoint of '" + group + "' can be called: " + why
+                        + (bySwitch ? "; endpoints are switched open by an operator" : "")
+                        + "; try again in " + retryAfter.toMillis() + " ms");
+        this.bySwitch = bySwitch;
     }
 }

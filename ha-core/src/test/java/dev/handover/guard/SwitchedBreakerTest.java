@@ -8,12 +8,14 @@ import dev.handover.guard.internal.BreakerSwitch;
 import dev.handover.guard.internal.ForcedBreakers;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker.State;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -22,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an operator's switch does to the breakers of one instance. */
 class SwitchedBreakerTest {
@@ -124,6 +127,117 @@ class SwitchedBreakerTest {
         apply(open("a"));
 
         assertThat(seen).hasSize(3).doesNotContain(ServiceStatus.State.DOWN);
+    }
+
+    private EndpointGroup<String> group(String name) {
+        return EndpointGroup.<String>named(name)
+                .endpoint("a", "a")
+                .endpoint("b", "b")
+                .time(new ManualTime())
+                .critical()
+                .in(registry)
+                .build();
+    }
+
+    /** Returns a guard with a breaker of the application, which records every exception and opens at the second. */
+    private Guard outer() {
+        breakers.circuitBreaker(
+                "checkout",
+                CircuitBreakerConfig.custom()
+                        .slidingWindowSize(2)
+                        .permittedNumberOfCallsInHalfOpenState(1)
+                        .build());
+        return Guard.named("checkout").in(registry).bulkhead(1).critical().build();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", "wrapped", "payments", "stock"})
+    void shouldNotCountTheRefusalOfAnInnerSwitch(String name) {
+        Guard outer = outer();
+        CircuitBreaker outerBreaker = outer.circuitBreaker().orElseThrow();
+        try (EndpointGroup<String> stock = group("stock");
+                EndpointGroup<String> outerGroup = group("orders")) {
+            CircuitBreaker plain = breakers.circuitBreaker(name);
+            Callable<String> inner = () -> switch (name) {
+                case "payments" -> guard.get(() -> "made");
+                case "stock" -> stock.call(to -> to);
+                case "plain" -> plain.executeSupplier(() -> "made");
+                default ->
+                    CompletableFuture.completedFuture("made")
+                            .thenApply(made -> plain.executeSupplier(() -> made))
+                            .get();
+            };
+            apply(open(name));
+            outerBreaker.transitionToOpenState();
+            outerBreaker.transitionToHalfOpenState();
+            for (int call = 0; call < 30; call++) {
+                Throwable refusal = catchThrowableOfType(Exception.class, () -> outer.call(inner));
+                assertThat(outer.stage(() -> CompletableFuture.failedFuture(refusal)))
+                        .isCompletedExceptionally();
+                assertThatThrownBy(() -> outerGroup.call(to -> inner.call())).hasSameClassAs(refusal);
+            }
+
+            assertThat(outerBreaker.getState()).isEqualTo(State.HALF_OPEN);
+            assertThat(outer.status().failed()).isZero();
+            assertThat(outerGroup.endpoints()).noneMatch(EndpointStatus::ejected);
+            assertThat(outer.<String>get(() -> "made"))
+                    .as("its permits are free")
+                    .isEqualTo("made");
+        }
+    }
+
+    @Test
+    void shouldCountAnInnerRefusalThatNoSwitchHasCaused() {
+        Guard outer = outer();
+        CircuitBreaker byHand = breakers.circuitBreaker("by hand");
+        apply(open("by hand"));
+        apply(open("another"));
+        byHand.transitionToForcedOpenState();
+        breaker.transitionToForcedOpenState();
+
+        assertThatThrownBy(() -> outer.run(byHand::acquirePermission)).hasMessageContaining("by hand");
+        assertThatThrownBy(() -> outer.run(() -> guard.run(() -> {}))).hasMessageContaining("payments");
+        assertThat(outer.serviceStatus().state()).isEqualTo(ServiceStatus.State.DOWN);
+    }
+
+    @Test
+    void shouldEndTheSwitchOfABreakerThatHasLeftItsRegistry() {
+        ForcedBreakers.followNewBreakers(registry);
+        EndpointGroup<String> stock = group("stock");
+        CircuitBreaker endpoint = breakers.circuitBreaker("stock.a");
+        CircuitBreaker replaced = breakers.circuitBreaker("plain");
+        BreakerSwitch[] all = {open("payments"), open("plain"), open("brief"), open("stock")};
+        apply(all);
+        CircuitBreaker brief = breakers.circuitBreaker("brief");
+        breakers.remove("brief");
+        breakers.replace("plain", CircuitBreaker.ofDefaults("plain"));
+        registry.remove("payments");
+        stock.close();
+        List<CircuitBreaker> left = List.of(breaker, endpoint, replaced, brief);
+
+        apply(all);
+        assertThat(left).extracting(CircuitBreaker::getState).containsOnly(State.FORCED_OPEN);
+        apply();
+        assertThat(left).extracting(CircuitBreaker::getState).containsOnly(State.CLOSED);
+    }
+
+    @Test
+    void shouldNameTheSwitchOfAGroupWhoseEndpointsHaveAllFailed() {
+        try (EndpointGroup<String> stock = group("stock")) {
+            for (int call = 0; call < 30; call++) {
+                assertThat(stock.stage(to -> CompletableFuture.failedFuture(new IllegalStateException("down"))))
+                        .isCompletedExceptionally();
+            }
+            assertThat(stock.endpoints())
+                    .as("the last endpoint is never ejected")
+                    .filteredOn(EndpointStatus::ejected)
+                    .hasSize(1);
+            apply(open("stock"));
+
+            NoEndpointException none = catchThrowableOfType(NoEndpointException.class, () -> stock.call(to -> to));
+            assertThat(none.retryAfter()).isEqualTo(Duration.ofSeconds(30));
+            assertThat(none).hasMessageContaining("switched open by an operator");
+        }
     }
 
     @Test

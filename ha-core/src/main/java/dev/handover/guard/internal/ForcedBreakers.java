@@ -8,12 +8,12 @@ import io.github.resilience4j.circuitbreaker.CircuitBreaker.State;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.WeakHashMap;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,24 +25,37 @@ public final class ForcedBreakers {
     /** One for the process, because several registries, or a node and its successor, can share a breaker. */
     private static final Map<CircuitBreaker, Forced> FORCED = Collections.synchronizedMap(new WeakHashMap<>());
 
-    /** The switches that each registry obeys, by name. They are kept here, because a registry is public API. */
-    private static final Map<GuardRegistry, AtomicReference<Map<String, BreakerSwitch>>> OBEYED =
-            Collections.synchronizedMap(new WeakHashMap<>());
+    /** Kept here, because a registry is public API. */
+    private static final Map<GuardRegistry, Obeyed> OBEYED = Collections.synchronizedMap(new WeakHashMap<>());
 
     private ForcedBreakers() {}
 
-    private static AtomicReference<Map<String, BreakerSwitch>> obeyed(GuardRegistry registry) {
-        return OBEYED.computeIfAbsent(registry, any -> new AtomicReference<>(Map.of()));
+    /** The switches of a registry by name, and the group of each breaker, also of those that have left the registry. */
+    private static final class Obeyed {
+        volatile Map<String, BreakerSwitch> switches = Map.of();
+        final Map<CircuitBreaker, String> groups = Collections.synchronizedMap(new WeakHashMap<>());
+    }
+
+    private static Obeyed obeyed(GuardRegistry registry) {
+        return OBEYED.computeIfAbsent(registry, any -> new Obeyed());
     }
 
     /** Returns what gives the present switch of a guard, with one volatile read. */
     public static Supplier<@Nullable BreakerSwitch> switchOf(GuardRegistry registry, String name, String group) {
-        AtomicReference<Map<String, BreakerSwitch>> all = obeyed(registry);
-        return () -> BreakerSwitch.find(all.get(), name, group);
+        Obeyed obeyed = obeyed(registry);
+        return () -> BreakerSwitch.find(obeyed.switches, name, group);
+    }
+
+    /** Returns whether a switch holds a breaker of this name open, in any registry. */
+    public static boolean isSwitchedOpen(String name) {
+        return List.copyOf(FORCED.values()).stream().anyMatch(forced -> name.equals(forced.openName));
     }
 
     /** The state that a switch has given a breaker, and the one to return to. */
     private static final class Forced {
+        /** The breaker's name while a switch holds it open. */
+        private volatile @Nullable String openName;
+
         private @Nullable State given;
         private State own = State.CLOSED;
 
@@ -53,6 +66,7 @@ public final class ForcedBreakers {
             }
             State next = wanted != null ? wanted : present == given ? own : present;
             given = wanted;
+            openName = wanted == State.FORCED_OPEN ? breaker.getName() : null;
             if (next != present) {
                 switch (next) {
                     case FORCED_OPEN -> breaker.transitionToForcedOpenState();
@@ -64,33 +78,48 @@ public final class ForcedBreakers {
         }
     }
 
-    /** Lets breakers that the application creates later obey before their first call. */
+    /** Lets later breakers obey before their first call. The application's registry then keeps this one in memory. */
     public static void followNewBreakers(GuardRegistry registry) {
+        Consumer<CircuitBreaker> follow = breaker -> {
+            obeyed(registry).groups.putIfAbsent(breaker, "");
+            set(breaker, "", obeyed(registry).switches);
+        };
         GuardAdapters.applicationBreakers(registry)
                 .getEventPublisher()
-                .onEntryAdded(
-                        event -> set(event.getAddedEntry(), "", obeyed(registry).get()))
-                .onEntryReplaced(
-                        event -> set(event.getNewEntry(), "", obeyed(registry).get()));
+                .onEntryAdded(event -> follow.accept(event.getAddedEntry()))
+                .onEntryReplaced(event -> follow.accept(event.getNewEntry()));
     }
 
     /** Applies these switches, and ends all others. Calls the application's listeners of the breakers. */
     public static void apply(Collection<GuardRegistry> registries, Map<String, BreakerSwitch> switches) {
-        Map<CircuitBreaker, String> groups = new LinkedHashMap<>();
+        Map<CircuitBreaker, String> groups = new HashMap<>();
         for (GuardRegistry registry : registries) {
+            Obeyed obeyed = obeyed(registry);
             // A guard whose breaker is forced open without a switch counts as down. So a switch ends after its state.
-            Map<String, BreakerSwitch> both = new HashMap<>(obeyed(registry).get());
+            Map<String, BreakerSwitch> both = new HashMap<>(obeyed.switches);
             both.putAll(switches);
-            obeyed(registry).set(both);
+            obeyed.switches = both;
             GuardAdapters.applicationBreakers(registry)
                     .getAllCircuitBreakers()
-                    .forEach(breaker -> groups.putIfAbsent(breaker, ""));
+                    .forEach(breaker -> obeyed.groups.putIfAbsent(breaker, ""));
             for (Guard guard : registry.guards()) {
-                guard.circuitBreaker().ifPresent(breaker -> groups.put(breaker, GuardAdapters.group(guard)));
+                guard.circuitBreaker().ifPresent(breaker -> obeyed.groups.put(breaker, GuardAdapters.group(guard)));
             }
+            obeyed.groups.forEach((breaker, group) -> groups.merge(breaker, group, (a, b) -> a.isEmpty() ? b : a));
         }
         groups.forEach((breaker, group) -> set(breaker, group, switches));
-        registries.forEach(registry -> obeyed(registry).set(switches));
+        registries.forEach(registry -> obeyed(registry).switches = switches);
+    }
+
+    /** Ends one switch of a closed node, except in registries in which a later node has replaced it. */
+    public static synchronized void end(List<GuardRegistry> registries, BreakerSwitch ended) {
+        List<GuardRegistry> obeying = registries.stream()
+                .filter(registry -> obeyed(registry).switches.containsValue(ended))
+                .toList();
+        Map<String, BreakerSwitch> rest = new HashMap<>();
+        obeying.forEach(registry -> rest.putAll(obeyed(registry).switches));
+        rest.remove(ended.name());
+        apply(obeying, rest);
     }
 
     private static void set(CircuitBreaker breaker, String group, Map<String, BreakerSwitch> switches) {
