@@ -7,14 +7,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.breakers.internal.BreakerSwitches;
 import dev.handover.continuity.ErrorBudget;
 import dev.handover.coordination.RecordStore;
+import dev.handover.guard.Guard;
+import dev.handover.guard.GuardRegistry;
 import dev.handover.metrics.HandoverMetrics;
 import dev.handover.ops.OpsAccess;
 import dev.handover.ops.OpsSnapshot;
 import dev.handover.ops.OpsVerdict.Problem;
 import dev.handover.ops.OpsVerdict.State;
+import io.github.resilience4j.circuitbreaker.CircuitBreaker;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -181,6 +187,61 @@ class BreakersShownTest {
         assertThat(reaches("plain"))
                 .as("a successor in the same process ends the switch")
                 .isTrue();
+    }
+
+    @Test
+    void shouldEndTimedSwitchesAfterTheNodeHasClosed() {
+        perform("open-guard", "plain", "1m");
+        perform("open-guard", "payments", "2m");
+        perform("open-guard", "stock", null);
+        cluster.running.get("a").node().close();
+        sleep(40);
+        assertThat(PartnerClient.NAMES).filteredOn(this::reaches).containsOnly("late");
+        sleep(20);
+        assertThat(PartnerClient.NAMES).filteredOn(this::reaches).containsOnly("late", "plain");
+        sleep(60);
+        assertThat(PartnerClient.NAMES).filteredOn(this::reaches).containsOnly("late", "plain", "payments");
+    }
+
+    @Test
+    void shouldNotEndASwitchThatASuccessorHasProlonged() {
+        perform("open-guard", "plain", "1m");
+        cluster.running.get("a").node().close();
+        cluster.launch("d").model().guards(clients.get("a").registry);
+        perform("open-guard", "plain", "1h");
+        List<Object> transitions = new ArrayList<>();
+        clients.get("a").breakers.circuitBreaker("plain").getEventPublisher().onStateTransition(transitions::add);
+        sleep(70);
+        assertThat(transitions).isEmpty();
+        assertThat(reaches("plain")).isFalse();
+    }
+
+    private WeakReference<GuardRegistry> registerAndClose(GuardRegistry registry) {
+        Guard.named("mail").in(registry).build();
+        cluster.model("a").guards(registry).close();
+        return new WeakReference<>(registry);
+    }
+
+    @Test
+    void shouldKeepTheRegistryOfAClosedRegistrationOnlyWhileItsBreakersAreInUse() {
+        CircuitBreakerRegistry inUse = CircuitBreakerRegistry.ofDefaults();
+        registerAndClose(GuardRegistry.sharing(inUse, null, null, null));
+        WeakReference<GuardRegistry> unused = registerAndClose(GuardRegistry.create());
+        sleep(30);
+        System.gc();
+        assertThat(unused.get()).isNull();
+
+        perform("open-guard", "plain", null);
+        assertThat(inUse.circuitBreaker("plain").getState()).isEqualTo(CircuitBreaker.State.FORCED_OPEN);
+    }
+
+    /** This is the case with Resilience4j 1. */
+    @Test
+    void shouldNotWaitForSwitchesThatNoRegistryObeys() {
+        HaNode lone = cluster.builder("d", cluster.simulator.newProcess("d")).start();
+        long before = cluster.simulator.nowNanos();
+        BreakerSwitches.of(lone).awaitFirstRead();
+        assertThat(cluster.simulator.nowNanos()).isEqualTo(before);
     }
 
     @Test

@@ -15,14 +15,15 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,7 @@ import org.slf4j.Logger;
 
 /**
  * Lets the circuit breakers of one instance obey the switches of its cluster. When the node closes, they keep their
- * last state, so that a stopping instance does not call a partner. Any thread.
+ * switches until those end, so that a stopping instance does not call a partner. Any thread.
  */
 public final class BreakerSwitches {
     private static final Logger LOG = Loggers.of(BreakerSwitches.class);
@@ -39,13 +40,20 @@ public final class BreakerSwitches {
 
     private final HaNode node;
     private final Environment environment;
-    private final CopyOnWriteArrayList<GuardRegistry> registries = new CopyOnWriteArrayList<>();
+    /** Weak, because a registry obeys for as long as the application uses it. */
+    private final Set<GuardRegistry> registries =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+    /** Keeps the registries in memory during a switch, so that it also ends in breakers that outlive them. */
+    @SuppressWarnings("UnusedVariable")
+    private List<GuardRegistry> switched = List.of();
+
     private final Set<String> declared = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Boolean> firstRead;
     private volatile @Nullable SwitchStore store;
-    /** The stored switches, each with its end on the monotonic clock. Null until the store has answered. */
-    private volatile @Nullable Map<BreakerSwitch, Long> endNanos;
+    /** The stored switches, each with its end on the monotonic clock. */
+    private volatile Map<BreakerSwitch, Long> endNanos = Map.of();
 
+    private volatile boolean hasStoreAnswered;
     private volatile Map<String, BreakerSwitch> current = Map.of();
 
     private BreakerSwitches(HaNode node) {
@@ -64,6 +72,7 @@ public final class BreakerSwitches {
         try {
             if (store == null && !NodeInternals.of(node).jobs().isClosed()) {
                 store = new SwitchStore(node.records(), environment, this::current);
+                NodeInternals.of(node).closeWithNode(this::scheduleEnds);
                 NodeInternals.of(node).closeWithNode(node.records().watch(SwitchStore.NAME, this::take));
                 NodeInternals.of(node).closeWithNode(environment.timers().every(1, TimeUnit.SECONDS, this::apply));
                 node.continuity().profiles().part(PART, this::report);
@@ -83,7 +92,7 @@ public final class BreakerSwitches {
             LOG.debug("operators cannot switch the breakers of this version of Resilience4j", e);
             return;
         }
-        if (registry.circuitBreakers() != null && registries.addIfAbsent(registry)) { // null from a mock
+        if (registry.circuitBreakers() != null && registries.add(registry)) { // null from a mock
             ForcedBreakers.followNewBreakers(registry);
             watch().apply();
         }
@@ -99,9 +108,11 @@ public final class BreakerSwitches {
         declared.add(name);
     }
 
-    /** Waits until the stored switches apply. If that takes 5 s, it warns and returns. */
+    /** Waits until the stored switches apply. If that takes 5 s, it warns once and returns. */
     public void awaitFirstRead() {
-        if (!environment.join(environment.timers().completeOnTimeout(firstRead, false, 5, TimeUnit.SECONDS))) {
+        if (isFollowed()
+                && !firstRead.isDone()
+                && !environment.join(environment.timers().completeOnTimeout(firstRead, false, 5, TimeUnit.SECONDS))) {
             String effect = "Until it does, this instance ignores breakers that an operator has opened or disabled";
             LOG.warn("[{}] the configuration store has not answered within 5 s. {}", node.id(), effect);
         }
@@ -109,7 +120,7 @@ public final class BreakerSwitches {
 
     /** Called by the store, which must not wait for the application's listeners. */
     private void take(Optional<VersionedRecord> stored) {
-        Map<BreakerSwitch, Long> before = endNanos == null ? Map.of() : endNanos;
+        Map<BreakerSwitch, Long> before = endNanos;
         Map<BreakerSwitch, Long> next = new HashMap<>();
         try {
             for (BreakerSwitch one : SwitchStore.decode(stored)) {
@@ -121,24 +132,26 @@ public final class BreakerSwitches {
             next = before;
         }
         endNanos = next;
+        hasStoreAnswered = true;
         environment.timers().execute(this::apply);
     }
 
     /** Also runs once a second, to end switches and to correct breakers that have left their forced state. */
     private synchronized void apply() {
-        Map<BreakerSwitch, Long> stored = endNanos;
-        if (stored == null) {
+        if (!hasStoreAnswered) {
             return;
         }
         Map<String, BreakerSwitch> next = new TreeMap<>();
-        stored.forEach((one, end) -> {
+        endNanos.forEach((one, end) -> {
             if (one.until() == null || environment.nanoTime() - end < 0) {
                 next.put(one.name(), one);
             }
         });
-        if (isFollowed()) { // an application without guards may lack Resilience4j
-            ForcedBreakers.apply(registries, next);
+        List<GuardRegistry> followed = List.copyOf(registries);
+        if (!followed.isEmpty()) { // an application without guards may lack Resilience4j
+            ForcedBreakers.apply(followed, next);
         }
+        switched = next.isEmpty() ? List.of() : followed;
         current.keySet().stream()
                 .filter(name -> !next.containsKey(name))
                 .forEach(name -> LOG.info("[{}] breaker '{}' is no longer switched", node.id(), name));
@@ -150,6 +163,17 @@ public final class BreakerSwitches {
             node.continuity().profiles().changed();
         }
         firstRead.complete(true);
+    }
+
+    /** Runs when the node closes, because the process may continue to make calls. */
+    private void scheduleEnds() {
+        List<GuardRegistry> obeying = List.copyOf(registries);
+        endNanos.forEach((one, end) -> {
+            if (one.until() != null && !obeying.isEmpty()) {
+                long left = end - environment.nanoTime();
+                environment.timers().after(left, TimeUnit.NANOSECONDS, () -> ForcedBreakers.end(obeying, one));
+            }
+        });
     }
 
     /** Returns the switches that this instance obeys now, sorted by name. */
@@ -166,7 +190,8 @@ public final class BreakerSwitches {
 
     /** Returns the names that this instance has, at most 500, and those that are switched. */
     public Set<String> names() {
-        Stream<String> built = registries.stream().flatMap(registry -> ForcedBreakers.names(registry).stream());
+        Stream<String> built =
+                List.copyOf(registries).stream().flatMap(registry -> ForcedBreakers.names(registry).stream());
         Set<String> names = new TreeSet<>(current.keySet());
         Stream.concat(declared.stream(), built)
                 .filter(name -> !name.isEmpty())
