@@ -44,18 +44,18 @@ record ServiceState(
     /** Reads the jobs, the switches of breakers and the operators' actions. */
     static ServiceState read(ConfigurationStore store, List<Member> members) {
         JobBoard board = JobBoard.of(store.records(), members);
-        try {
-            return new ServiceState(
-                    Store.answer(board.refresh(), store),
-                    board.removedGroups(),
-                    Map.of(),
-                    Store.answer(new ActionLog(store.records()).read(), store),
-                    Store.answer(GuardCommands.switches(store).read(), store),
-                    "");
+        List<JobStatus> jobs = List.of();
+        List<Row> actions = List.of();
+        List<BreakerSwitch> switches = List.of();
+        String problem = "";
+        try { // the switches come last, so that a damaged record of them hides nothing else
+            jobs = Store.answer(board.refresh(), store);
+            actions = Store.answer(new ActionLog(store.records()).read(), store);
+            switches = Store.answer(GuardCommands.switches(store).read(), store);
         } catch (IOException e) {
-            return new ServiceState(
-                    List.of(), Set.of(), Map.of(), List.of(), List.of(), Objects.toString(e.getMessage()));
+            problem = Objects.toString(e.getMessage());
         }
+        return new ServiceState(jobs, board.removedGroups(), Map.of(), actions, switches, problem);
     }
 
     /** Adds the answers of these nodes. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.ProjectFiles;
 import dev.handover.Tier;
+import dev.handover.coordination.RecordStore;
 import dev.handover.guard.Guard;
 import dev.handover.ops.OpsModel;
 import dev.handover.replication.HaNode;
@@ -66,6 +67,19 @@ class GuardCommandsTest {
             assertThat(run("status").out())
                     .contains("warning: Breaker prices is switched open", ": guard open prices --for 30m")
                     .doesNotContain("\u001b");
+        }
+    }
+
+    @Test
+    void shouldShowTheRestOfTheStatusIfTheSwitchesAreDamaged() throws Exception {
+        try (HaNode node = start()) {
+            run("guard open prices --for 30m");
+            RecordStore records = node.records();
+            int version =
+                    Await.get(records.read("breaker-switches")).orElseThrow().version();
+            Await.get(records.compareAndSet("breaker-switches", version, new byte[] {'?'}));
+            assertThat(run("status").out())
+                    .contains("the record breaker-switches cannot be read", ": guard open prices --for 30m");
         }
     }
 
