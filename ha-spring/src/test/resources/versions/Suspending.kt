@@ -19,6 +19,7 @@ import kotlinx.coroutines.flow.flowOf
 import kotlinx.coroutines.flow.toList
 import kotlinx.coroutines.launch
 import kotlinx.coroutines.runBlocking
+import kotlinx.coroutines.withTimeout
 import org.springframework.boot.SpringApplication
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration
 
@@ -134,6 +135,11 @@ fun main(arguments: Array<String>) {
         caller.cancelAndJoin()
         hang.cancelled.await()
         println("cancellation: $held, then ${status("unlimited").inUse()} in use, ${status("unlimited").failed()} failed")
+
+        val slow = Hang()
+        val timeout = runCatching { withTimeout(200) { partner.unlimited(slow) } }.exceptionOrNull()
+        slow.cancelled.await()
+        println("withTimeout: ${timeout?.javaClass?.simpleName}, ${status("unlimited").inUse()} in use")
 
         val reached = AtomicInteger()
         println("breaker: ${List(11) { partner.price(reached) }.distinct()}, $reached calls")

@@ -96,6 +96,7 @@ class KotlinIT {
                         "retry: attempt 3 in checkout",
                         "time limit: 7, 1 failed",
                         "cancellation: 1, then 0 in use, 0 failed",
+                        "withTimeout: TimeoutCancellationException, 0 in use",
                         "breaker: [list price after IOException in checkout,"
                                 + " list price after GuardOpenException in checkout], 10 calls",
                         "flow: [tea, IOException]")
