@@ -58,6 +58,20 @@ class StateJarIT {
     }
 
     @Test
+    void shouldComparePutsWithTheFloorAndWithAnEarlierRelease() {
+        String page = Program.java("-Dearlier=" + BenchmarksJarIT.JAR, "-jar", BenchmarksJarIT.JAR, "state")
+                .with("--systems disposable,earlier,floor --work put,get --threads 1,16 --kills 0".split(" "))
+                .with("--first 0 --idle 0 --warm 0 --rounds 1 --slice 500".split(" "))
+                .in(directory)
+                .limit(Duration.ofMinutes(5))
+                .succeed();
+
+        assertThat(page)
+                .contains("| work | ÷ Handover, earlier | ÷ the floor |", "| the floor | has no counter |")
+                .containsPattern("\\| put, 16 threads \\| " + RATIO + " \\| " + RATIO);
+    }
+
+    @Test
     void shouldCompareWriteThroughAndStandbysWithTheDefaults() {
         String page = state("--systems disposable,write-through,standbys --work counter --first 0 --kills 0");
 

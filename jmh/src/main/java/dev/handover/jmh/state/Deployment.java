@@ -158,7 +158,7 @@ final class Deployment implements Entrant<Work> {
 
     @Override
     public boolean supports(Work work) {
-        return work.workload() != Workload.GET_LOCAL || product.hasLocalCopy();
+        return product.supports(work.workload());
     }
 
     @Override
@@ -195,6 +195,9 @@ final class Deployment implements Entrant<Work> {
 
     /** Checks that each instance reads exactly the number of successful increments, and returns what was found. */
     String checkCounts() throws IOException, InterruptedException {
+        if (!product.supports(Workload.COUNTER)) {
+            return "has no counter";
+        }
         List<String> found = askAll("counts");
         String expected = counter + " " + hotKey;
         if (!found.stream().allMatch(expected::equals)) {

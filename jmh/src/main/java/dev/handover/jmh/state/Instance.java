@@ -33,7 +33,10 @@ final class Instance {
     /** Returns the arguments of {@link #main}. */
     static List<String> arguments(Product product, Place place, int threads, List<String> settings) {
         List<String> arguments = new ArrayList<>(List.of(
-                product.name(), Integer.toString(place.self()), place.data().toString(), Integer.toString(threads)));
+                (product == Product.EARLIER ? Product.DISPOSABLE : product).name(), // the name that it knows
+                Integer.toString(place.self()),
+                place.data().toString(),
+                Integer.toString(threads)));
         arguments.add(
                 String.join(",", place.ports().stream().map(String::valueOf).toList()));
         arguments.addAll(settings);

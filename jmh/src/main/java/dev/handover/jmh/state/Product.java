@@ -22,6 +22,7 @@ enum Product {
             "write-through",
             "Handover with write-through",
             "disposable instances with `writeThrough`. A write is in the database before its answer"),
+    EARLIER("earlier", "Handover, earlier", "disposable instances of the release that `-Dearlier` names"),
     STANDBYS("standbys", "Handover with standbys", "disposable instances, and nine more that make no calls"),
     DISKS("disks", "Handover with disks", "three voters. A write is synced on two disks before its answer"),
     LEASES("leases", "Handover with disks and leases", "the same with `readLeases` of 500 ms and `followerReadLeases`"),
@@ -36,6 +37,11 @@ enum Product {
             "one synchronous backup, in memory only, and not consistent when the network splits. The"
                     + " counter is an entry"
                     + " processor, and the oldest member counts as the leader"),
+    FLOOR(
+            "floor",
+            "the floor",
+            "a program that sends the messages of a put of disposable instances, and does nothing else. It survives no"
+                    + " failure, and shows the limit of this protocol"),
     REDIS_MEMORY(
             "redis-memory",
             "Redis in memory",
@@ -89,11 +95,10 @@ enum Product {
     }
 
     boolean isHandover() {
-        return this == DISPOSABLE || isVariantOfDisposable() || this == DISKS || this == LEASES;
-    }
-
-    boolean isVariantOfDisposable() {
-        return this == WRITE_THROUGH || this == STANDBYS;
+        return switch (this) {
+            case DISPOSABLE, WRITE_THROUGH, EARLIER, STANDBYS, DISKS, LEASES -> true;
+            default -> false;
+        };
     }
 
     /** Returns the number of further instances, which start last and make no measured calls. */
@@ -110,14 +115,16 @@ enum Product {
     @Nullable
     Server startServer(int port, Path directory) throws IOException, InterruptedException {
         return switch (this) {
-            case DISPOSABLE, WRITE_THROUGH, STANDBYS, TABLE -> new PostgresServer(port, directory);
+            case DISPOSABLE, WRITE_THROUGH, STANDBYS, EARLIER, TABLE -> new PostgresServer(port, directory);
             case REDIS, REDIS_MEMORY -> new RedisServer(port, directory, this == REDIS);
-            case DISKS, LEASES, CP, IMAP -> null;
+            case DISKS, LEASES, CP, IMAP, FLOOR -> null;
         };
     }
 
-    boolean hasLocalCopy() {
-        return isHandover() || this == IMAP;
+    boolean supports(Workload workload) {
+        return this == FLOOR
+                ? workload == Workload.PUT
+                : workload != Workload.GET_LOCAL || isHandover() || this == IMAP;
     }
 
     /** Returns what {@code BuilderSettings} applies to the nodes of Handover. */
@@ -140,7 +147,14 @@ enum Product {
 
     /** Returns the jars that an instance needs in addition. Two versions of Hazelcast cannot share a class path. */
     List<Path> jars() throws IOException {
-        if (hazelcastVersion().isEmpty()) {
+        if (this == EARLIER) {
+            Path earlier = Path.of(System.getProperty("earlier", ""));
+            if (!Files.isRegularFile(earlier)) {
+                throw new IOException("earlier needs the benchmarks.jar of that release, and '" + earlier
+                        + "' is no file; put -Dearlier=JAR before -jar");
+            }
+            return List.of(earlier);
+        } else if (hazelcastVersion().isEmpty()) {
             return List.of();
         }
         Path jar = Directories.ofBenchmarks().resolve("hazelcast").resolve("hazelcast-" + hazelcastVersion() + ".jar");
@@ -154,9 +168,10 @@ enum Product {
     /** Starts the product in this process. */
     Store open(Place place, List<String> settings) throws InterruptedException {
         return switch (this) {
-            case DISPOSABLE, WRITE_THROUGH, STANDBYS ->
+            case DISPOSABLE, WRITE_THROUGH, STANDBYS, EARLIER ->
                 new HandoverStore(HandoverStore.disposable(place), place, settings);
             case DISKS, LEASES -> new HandoverStore(HandoverStore.voter(place), place, settings);
+            case FLOOR -> new FloorStore(place);
             case CP -> new CpStore(place);
             case IMAP -> new ImapStore(place);
             case REDIS, REDIS_MEMORY -> new RedisStore(place);

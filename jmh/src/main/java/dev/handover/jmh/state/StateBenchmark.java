@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Compares {@code SharedState} with Hazelcast, Redis and a table. The processes that it starts end with it. */
 public final class StateBenchmark {
@@ -90,13 +91,21 @@ public final class StateBenchmark {
     private void reportCalls(Results results) {
         for (Product own : options.products()) {
             if (own.isHandover()) {
-                List<String> peers = titles(
-                        peer -> !peer.isHandover() || (peer == Product.DISPOSABLE && own.isVariantOfDisposable()));
+                List<String> peers = titles(peer -> !peer.isHandover() || peer == baseOf(own));
                 report.ratios(results, Figure.PER_SECOND, own.title(), peers, List.of());
             }
         }
         report.figures(
                 results, titles(product -> true), Figure.PER_SECOND, Figure.P50, Figure.P99, Figure.SMALLEST_SHARE);
+    }
+
+    /** Returns the variant of Handover with which this one is compared. */
+    private static @Nullable Product baseOf(Product own) {
+        return switch (own) {
+            case DISPOSABLE -> Product.EARLIER;
+            case WRITE_THROUGH, STANDBYS -> Product.DISPOSABLE;
+            default -> null;
+        };
     }
 
     private void reportStarts() throws InterruptedException {

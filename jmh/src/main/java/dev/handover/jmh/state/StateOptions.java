@@ -29,8 +29,8 @@ record StateOptions(
             Compares SharedState with Hazelcast, Redis and a table. The instances of each system make blocking calls,
             and the systems take turns. The tables go to standard output, and each slice to standard error.
 
-              --systems a,b    of disposable, disks, cp, imap, redis-memory, table        (these)
-                               and write-through, standbys, leases, redis
+              --systems a,b    of disposable, disks, cp, imap, floor, redis-memory, table (these)
+                               and write-through, standbys, leases, redis, and earlier with -Dearlier=JAR
               --work a,b       of put, counter, get, mixed, compute, lock, lock-own       (these)
                                and get-local, compute-own
               --instances n    of each system; disks, leases and cp need three            (3)
@@ -59,7 +59,7 @@ record StateOptions(
         CommandLine line = new CommandLine(arguments);
         List<Integer> threads = line.numbers("--threads", "1,16", 1, 1024);
         StateOptions options = new StateOptions(
-                line.list("--systems", "disposable,disks,cp,imap,redis-memory,table").stream()
+                line.list("--systems", "disposable,disks,cp,imap,floor,redis-memory,table").stream()
                         .map(Product::named)
                         .toList(),
                 line.list("--work", "put,counter,get,mixed,compute,lock,lock-own").stream()
@@ -83,9 +83,11 @@ record StateOptions(
         }
         if (options.instances < Place.MEMBERS
                 && (options.kills > 0
-                        || Stream.of(Product.STANDBYS, Product.IMAP).anyMatch(options.products::contains))) {
-            throw new IllegalArgumentException("--instances " + options.instances
-                    + " is too few for kills, standbys and imap; add --kills 0, and leave these out of --systems");
+                        || Stream.of(Product.STANDBYS, Product.IMAP, Product.FLOOR)
+                                .anyMatch(options.products::contains))) {
+            throw new IllegalArgumentException(
+                    "--instances " + options.instances
+                            + " is too few for kills, standbys, imap and floor; add --kills 0, and leave these out of --systems");
         }
         BuilderSettings.apply(options.settings, HaNode.builder(NodeId.of("any"))); // only checks them
         return options;
