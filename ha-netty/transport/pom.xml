@@ -133,12 +133,12 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- Runs the tests of connections and TLS again, with the Netty of Spring Boot 3.5.0. All tests:
+      <!-- Runs the tests of connections, TLS and callers again, with the Netty of Spring Boot 3.5.0. All tests:
            -Dnetty-4.1.tests='**/*Test' -->
       <id>extended</id>
       <properties>
         <netty-4.1.version>4.1.121.Final</netty-4.1.version>
-        <netty-4.1.tests>NettyVersionTest,ConnectionTest,TlsTest</netty-4.1.tests>
+        <netty-4.1.tests>NettyVersionTest,ConnectionTest,TlsTest,BusyCallersTest</netty-4.1.tests>
       </properties>
       <build>
         <plugins>

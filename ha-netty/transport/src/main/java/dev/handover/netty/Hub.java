@@ -89,6 +89,13 @@ final class Hub {
         return outboxes.get(peer);
     }
 
+    /** Writes what waits for each peer, as far as its socket accepts it. */
+    void flush() {
+        for (SendQueue outbox : outboxes.values()) {
+            outbox.writable();
+        }
+    }
+
     Options options() {
         return options;
     }

@@ -409,6 +409,14 @@ public final class NettyTransport implements Transport, Expiring {
         return now != null && execute(now, task);
     }
 
+    @Override
+    public void flush() {
+        Running now = running;
+        if (now != null && now.loop().inEventLoop()) {
+            now.hub().flush();
+        }
+    }
+
     private void tooLong(Running now, NodeId to, Envelope envelope, long messageBytes) {
         String type = envelope.message().getClass().getSimpleName();
         synchronized (logGate) {

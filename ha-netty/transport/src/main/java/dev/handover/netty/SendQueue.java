@@ -46,6 +46,7 @@ final class SendQueue {
     private final Queue<Waiting> queue = new ConcurrentLinkedQueue<>();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final Runnable writer = this::writable;
 
     // Used only on the event loop.
     private final Map<GroupId, Numbered> groups = new HashMap<>();
@@ -87,7 +88,7 @@ final class SendQueue {
         queue.add(new Waiting(envelope, messageBytes, copied));
         if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
             try {
-                channel.eventLoop().execute(this::drain);
+                channel.eventLoop().execute(writer);
             } catch (RejectedExecutionException e) { // the transport is closed
                 return false;
             }

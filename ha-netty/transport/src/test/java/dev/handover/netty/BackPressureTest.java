@@ -15,6 +15,7 @@ import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
@@ -78,6 +79,41 @@ class BackPressureTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag(Tier.SYSTEM)
+    void shouldFlushToTheOtherPeersAtOnceWhileOneSocketIsFull(boolean epoll) throws Exception {
+        try (Node a = Node.start("a", epoll, 0, s -> s.maxFrameBytes(1 << 20)
+                        .maxQueuedBytes(LIMIT)
+                        .silenceTimeout(Duration.ofSeconds(50)));
+                Stranger full = new Stranger(a.address());
+                Stranger other = new Stranger(a.address())) {
+            join(full, a);
+            join(other, "t", a);
+            byte[] payload = new byte[32 << 10];
+            long accepted = sendUntilRefusedForGood(a, n -> entry(n, payload), (LIMIT + KERNEL) / payload.length);
+            CountDownLatch arrived = new CountDownLatch(1);
+
+            a.transport.execute(() -> {
+                a.send(NodeId.of("t"), new Ack(7, 7, 7));
+                a.transport.flush();
+                Await.open("the message has arrived while this task runs", arrived);
+            });
+
+            assertThat(other.read().type()).isEqualTo(Wire.GROUP);
+            assertThat(other.read().type()).isEqualTo(Wire.ACK);
+            arrived.countDown();
+            assertThat(full.read().type()).isEqualTo(Wire.GROUP);
+            for (long i = 0; i < accepted; i++) {
+                a.transport.execute(a.transport::flush);
+                WireReader in =
+                        new WireReader(Unpooled.wrappedBuffer(full.read().body()));
+                in.u16("group");
+                assertThat(in.i64("epoch")).isEqualTo(i);
+            }
+        }
+    }
+
     /** The kernel's buffers fill up first, so refusals count only when nothing is taken for a while. */
     private static long sendUntilRefusedForGood(Node a, LongFunction<Message> message, long bound) {
         long accepted = 0;
@@ -96,11 +132,15 @@ class BackPressureTest {
     }
 
     private static void join(Stranger s, Node a) throws Exception {
-        s.hello("s", "a", "test", UUID.randomUUID(), Wire.MAGIC, 1, 1);
+        join(s, S.value(), a);
+    }
+
+    private static void join(Stranger s, String name, Node a) throws Exception {
+        s.hello(name, "a", "test", UUID.randomUUID(), Wire.MAGIC, 1, 1);
         assertThat(s.read().type()).isEqualTo(Wire.HELLO);
         s.frame(Wire.READY);
         assertThat(s.read().type()).isEqualTo(Wire.READY);
-        a.await("connected", S);
+        a.await("connected", NodeId.of(name));
     }
 
     private static Append entry(long epoch, byte[] payload) {

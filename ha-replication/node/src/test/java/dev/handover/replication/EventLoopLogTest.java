@@ -96,7 +96,7 @@ class EventLoopLogTest {
         try {
             Await.until("the loop's thread", loop::sleeps);
             List<Runnable> afterwards = new ArrayList<>();
-            EventLoopPort port = new EventLoopPort(loop, new Applier("applier", loop), afterwards::add);
+            EventLoopPort port = new EventLoopPort(loop, new Applier("applier", loop, () -> {}), afterwards::add);
             for (int i = 1; i <= EventLoopPort.PORTION; i++) {
                 assertThat(steps.get()).isZero();
                 loop.postQuietly(new Worker.RunnableTask(() -> {}));

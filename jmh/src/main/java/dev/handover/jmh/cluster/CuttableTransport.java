@@ -92,6 +92,11 @@ final class CuttableTransport implements Transport {
     }
 
     @Override
+    public void flush() {
+        real.flush();
+    }
+
+    @Override
     public CompletableFuture<Boolean> hasDuplicateAt(InetSocketAddress address) {
         return real.hasDuplicateAt(address);
     }

@@ -101,6 +101,12 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
+     * Writes the messages that wait now, instead of after the present task. It neither blocks nor throws. It has no
+     * effect unless a task of {@link #execute} calls it, and by default none at all.
+     */
+    default void flush() {}
+
+    /**
      * Asks whether another process that uses the id of this node answers at this address. Called after {@link #start}.
      * May be called from any thread, and does not block.
      *

@@ -75,6 +75,7 @@ public final class Applier extends Worker implements Answer.Source {
 
         @Override
         public void run() {
+            writeFirst();
             for (Runnable answer : answers) {
                 answer.run();
                 step();
@@ -100,6 +101,7 @@ public final class Applier extends Worker implements Answer.Source {
     }
 
     private final NodeLoop loop;
+    private final Runnable flush;
     private final SpareThreads spare;
     /** Held by a thread that runs a task after this one has ended. */
     private final Mutex afterEnd = new Mutex(environment);
@@ -117,10 +119,15 @@ public final class Applier extends Worker implements Answer.Source {
     /** The last results that {@link #offloadResults} has passed to other threads. Used only by its caller. */
     private @Nullable Results spared;
 
-    /** Creates the thread, which also runs tasks of the event loop that result from applying. */
-    public Applier(String name, NodeLoop loop) {
+    /**
+     * Creates the thread, which also runs tasks of the event loop that result from applying.
+     *
+     * @param flush writes the messages that wait, if it is called in a turn of the transport's thread
+     */
+    public Applier(String name, NodeLoop loop, Runnable flush) {
         super(loop.environment(), name, true);
         this.loop = loop;
+        this.flush = flush;
         spare = new SpareThreads(environment, name + "-spare");
     }
 
@@ -170,6 +177,9 @@ public final class Applier extends Worker implements Answer.Source {
     /** Passes the results of commands to their callers. The commands are applied up to this index. On this thread. */
     public void give(List<Submission> submissions, List<byte[]> results, long appliedIndex) {
         Results now = new Results(submissions, results, appliedIndex);
+        if (!submissions.isEmpty()) {
+            writeFirst();
+        }
         giving = now;
         for (int i = 0; i < submissions.size(); i++) {
             now.give(i);
@@ -177,6 +187,13 @@ public final class Applier extends Worker implements Answer.Source {
         }
         giving = null;
         handBack();
+    }
+
+    /** In a turn, the messages go first: other nodes wait for them, and a woken caller may take the processor. */
+    private void writeFirst() {
+        if (isHelped()) {
+            flush.run();
+        }
     }
 
     /** Has the port return its answers to its event loop after the present batch. On this thread. */

@@ -109,7 +109,7 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
         this.directory = directory;
         String name = "handover-" + self;
         events = new EventBus(name, environment);
-        threads = new NodeThreads(environment, name, options, events, journals, replicas, transport::execute);
+        threads = new NodeThreads(environment, name, options, events, journals, replicas, transport);
         loop = threads.loop();
         applier = threads.applier();
         failure = new NodeFailure(self, replicas, threads);

@@ -11,12 +11,12 @@ import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.SnapshotThread;
 import dev.handover.replication.internal.threads.Worker;
 import dev.handover.replication.storage.Journals;
+import dev.handover.replication.transport.Transport;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 
 /** The threads that serve all groups of one node. */
 final class NodeThreads {
@@ -48,16 +48,16 @@ final class NodeThreads {
             EventBus events,
             Journals journals,
             JoinedReplicas replicas,
-            Predicate<Runnable> transport) {
+            Transport transport) {
         loop = new NodeLoop(
                 environment,
                 name + "-loop",
                 options.protocol(),
                 options.timeouts().failureCeiling().toNanos(),
                 replicas::driver,
-                transport);
+                transport::execute);
         disk = new DiskWriter(name + "-disk", loop, journals, options.backlogBytes(), options.hasStoreLease());
-        applier = new Applier(name + "-apply", loop);
+        applier = new Applier(name + "-apply", loop, transport::flush);
         callbackWatch = new CallbackWatchdog(applier, events, options.timeouts().command());
         snapshots = new SnapshotThread(environment, name + "-snapshot", 500, () -> {
             applier.run(replicas::beginDueSnapshots);

@@ -99,18 +99,10 @@ final class Mailbox {
 
     /**
      * Lets the calling thread run tasks in place of the consumer, which then need not be woken. Returns false if the
-     * consumer does not sleep.
+     * consumer does not sleep. Otherwise, it ends with {@link #sleeps} and a look for waiting tasks.
      */
     boolean standIn() {
         return asleep.compareAndSet(true, false);
-    }
-
-    /** Ends {@link #standIn}. The consumer runs all tasks that are waiting now or are posted later. */
-    void standBack() {
-        asleep.set(true);
-        if (hasTasks()) {
-            wake();
-        }
     }
 
     /** Runs all waiting tasks, oldest first; returns false if there were none. */

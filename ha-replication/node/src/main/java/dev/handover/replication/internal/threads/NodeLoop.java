@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  * The event loop, which runs the protocol cores of all groups of a node. One thread at a time runs it: its own, or one
  * that helps. It takes all waiting tasks at once; then each group with new input acts once. Quiescent groups get no
  * ticks. The heartbeats for all of them together are sent and monitored here (R21).
+ *
+ * <p>Under load, the transport's thread does most of this in <i>turns</i>, because it must be woken for messages in any
+ * case. After it has read all sockets, it steps, applies what is {@linkplain Task#isLight light}, writes each socket
+ * once, and then wakes the callers. The event loop's own thread keeps the timers.
  */
 public final class NodeLoop extends Worker {
     /** The replica of one group, as the event loop uses it. All methods are called on the event loop. */
@@ -98,13 +102,18 @@ public final class NodeLoop extends Worker {
     /** Bytes that each active group may keep in memory, regardless of the number of groups. */
     private static final long MIN_TAIL_BYTES = 64 << 10;
 
+    /** The transport's thread reads no socket between turns that follow each other, so their number is limited. */
+    private static final int MAX_BUSY_TURNS = 3;
+
     private final Function<GroupId, @Nullable Member> byGroup;
     /** Runs a task on the transport's thread; returns false if that is not possible. */
     private final Predicate<Runnable> sender;
 
-    private final Runnable borrowed = this::borrowed;
-    /** Whether the transport's thread was asked to run tasks and has not begun. */
-    private final AtomicBoolean borrowing = new AtomicBoolean();
+    private final Runnable turn = this::turn;
+    /** Whether a turn was asked for and has not ended. It looks for new tasks after it has cleared this. */
+    private final AtomicBoolean hasTurn = new AtomicBoolean();
+    /** Number of turns in a row that have left tasks. Used only in turns. */
+    private int busyTurns;
 
     private final Beats beats;
     private final FailureDetector detector;
@@ -177,7 +186,7 @@ public final class NodeLoop extends Worker {
 
     /**
      * Posts a {@linkplain Task#isLight light} task to the applier. If a thread helps the event loop, the
-     * transport's thread runs it afterwards, unless the applier is at work. On the event loop. Returns false after the
+     * present or next turn runs it, unless the applier is at work. On the event loop. Returns false after the
      * applier's end.
      */
     public boolean postLight(Worker applier, Task task) {
@@ -191,24 +200,14 @@ public final class NodeLoop extends Worker {
 
     @Override
     protected void afterHelp() {
-        Worker applier = helpedNext;
-        if (applier != null) {
-            helpedNext = null;
-            // After the messages of this turn, for which other nodes wait.
-            if (applier.sleeps() && !sender.test(new Help(applier))) {
-                applier.helpIfLight();
-            }
+        if (helpedNext != null) {
+            askForTurn();
         }
     }
 
-    /** A class instead of a lambda, because linking a lambda would delay a failover. */
-    private record Help(Worker applier) implements Runnable {
-        @Override
-        public void run() {
-            if (applier.sleeps()) {
-                applier.helpIfLight();
-            }
-        }
+    @Override
+    protected void passOnTasks() {
+        stepSoon();
     }
 
     /** Stops sending heartbeats, so that other nodes take over. Needs no memory. Any thread. */
@@ -223,25 +222,54 @@ public final class NodeLoop extends Worker {
 
     /**
      * Makes sure that tasks that were posted quietly are run soon. If another thread is running the event loop, that
-     * thread runs them. Otherwise, the transport's sending thread does, because it must be woken for the results in any
-     * case. If that is not possible, the event loop's own thread is woken. Any thread.
+     * thread runs them. Otherwise, a turn does. Any thread.
      */
     public void stepSoon() {
-        if (!hasTasks() || !sleeps()) {
-            return;
-        }
-        if (!borrowing.compareAndSet(false, true)) {
-            return; // the sending thread will find these tasks, too
-        }
-        if (!sender.test(borrowed)) {
-            borrowing.set(false);
-            wakeForTasks();
+        if (hasTasks() && sleeps()) {
+            askForTurn();
         }
     }
 
-    private void borrowed() {
-        borrowing.set(false);
+    /** Has the transport's thread take a turn after it has read all sockets, or else wakes the workers. Any thread. */
+    public void askForTurn() {
+        if (!hasTurn.get() && hasTurn.compareAndSet(false, true) && !sender.test(turn)) {
+            hasTurn.set(false);
+            wakeWorkers();
+        }
+    }
+
+    private void turn() {
         help();
+        Worker applier = takeApplier();
+        if (applier != null && applier.sleeps()) {
+            applier.helpIfLight();
+        }
+        boolean mayGoOn = ++busyTurns < MAX_BUSY_TURNS;
+        hasTurn.set(false);
+        if (helpedNext == null && !(hasTasks() && sleeps())) {
+            busyTurns = 0;
+        } else if (mayGoOn) {
+            askForTurn();
+        } else {
+            busyTurns = 0;
+            wakeWorkers();
+        }
+    }
+
+    private void wakeWorkers() {
+        wakeForTasks();
+        Worker applier = takeApplier();
+        if (applier != null) {
+            applier.wakeForTasks();
+        }
+    }
+
+    private @Nullable Worker takeApplier() {
+        Worker applier = helpedNext;
+        if (applier != null) {
+            helpedNext = null; // before its tasks are looked at, which so include those of a later call
+        }
+        return applier;
     }
 
     public void add(Member replica) {

@@ -25,8 +25,8 @@ public abstract class Worker implements Environment.Holder {
      *                         Otherwise it returns at once, and leaves the task to the holder
      *
      * No task is stranded, because each holder checks the mailbox after it has released the lock. The worker first
-     * announces that it sleeps, and then checks. A helper wakes the worker for what is left, and also if afterBatch has
-     * named an earlier deadline than the one for which the worker sleeps. A worker that finds the lock taken sleeps
+     * announces that it sleeps, and then checks. A helper passes on what is left, and wakes the worker if afterBatch
+     * has named an earlier deadline than the one for which the worker sleeps. A worker that finds the lock taken sleeps
      * with an exponential backoff.
      *
      * An exception in a helper is passed to the worker, and ends it. At its end, the worker takes the lock for good, so
@@ -136,7 +136,7 @@ public abstract class Worker implements Environment.Holder {
 
     /**
      * Runs the waiting tasks on the calling thread, unless another thread is running them and will find the rest as
-     * well. If tasks continue to arrive, they are soon left to this worker's own thread. Must not be called by a thread
+     * well. If tasks continue to arrive, they are soon {@linkplain #passOnTasks passed on}. Must not be called by a thread
      * that this one waits for.
      */
     public final void help() {
@@ -176,7 +176,8 @@ public abstract class Worker implements Environment.Holder {
             running.set(false);
         }
         if (stoodIn) {
-            mailbox.standBack();
+            mailbox.sleeps();
+            passOnTasks();
         } else {
             wakeForTasks(); // the thread may have waited for this one, and be asleep by now
         }
@@ -452,6 +453,11 @@ public abstract class Worker implements Environment.Holder {
     /** Returns whether a helping thread runs the present task, so that {@link #afterHelp} will follow. */
     protected final boolean isHelped() {
         return helped;
+    }
+
+    /** Makes sure that the tasks are run which a helping thread has left. */
+    protected void passOnTasks() {
+        wakeForTasks();
     }
 
     /** Called on a thread that has helped, when it no longer keeps others from running tasks. */

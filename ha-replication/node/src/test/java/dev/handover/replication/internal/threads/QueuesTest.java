@@ -244,7 +244,8 @@ class QueuesTest {
         Applier worker = new Applier(
                 "test-worker",
                 new NodeLoop(
-                        Environment.SYSTEM, "test-loop", ProtocolOptions.defaults(), 0, group -> null, task -> false));
+                        Environment.SYSTEM, "test-loop", ProtocolOptions.defaults(), 0, group -> null, task -> false),
+                () -> {});
         CountDownLatch ran = new CountDownLatch(100);
         for (int i = 0; i < 100; i++) {
             worker.run(ran::countDown);

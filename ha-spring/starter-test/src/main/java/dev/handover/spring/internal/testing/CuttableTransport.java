@@ -87,6 +87,11 @@ public final class CuttableTransport implements Transport {
     }
 
     @Override
+    public void flush() {
+        real.flush();
+    }
+
+    @Override
     public CompletableFuture<Boolean> hasDuplicateAt(InetSocketAddress address) {
         return real.hasDuplicateAt(address);
     }
