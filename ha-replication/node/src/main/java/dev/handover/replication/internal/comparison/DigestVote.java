@@ -8,7 +8,7 @@ import dev.handover.replication.protocol.RebuildAdvice;
 import java.util.List;
 
 /**
- * Compares the digests of states and answers, which no record covers. Within one release, a majority can stop a replica
+ * Compares the digests of states and answers, which no record covers. Within one build, a majority can stop a replica
  * whose state differs, including the leader. All other differences are only reported. On the applier thread.
  */
 final class DigestVote {

@@ -2,15 +2,19 @@
  * Keeps the state machines of a group equal to what callers were told. {@code docs/rules/state-machines.md} has the
  * rules for users, and {@code docs/internals/protocol.md} has O1 to O8.
  *
- * <p>A replica stops in two cases, which three files explain:
+ * <p>The comparison stops a replica of an application's state machine in two cases. Differences in the library's state
+ * machines are only reported.
  *
  * <ol>
- *   <li>{@code Outcomes}: the leader records in the log which commands it has accepted and rejected. A replica that has
- *       another outcome stops, unless an operator has accepted the difference.
- *   <li>{@code DigestVote}: a replica stops if most replicas of its release, and at least two, agree on another state.
- *   <li>{@code AnswerComparison} carries out both. A replica that is still starting may continue from the leader's
- *       snapshot instead of stopping in the first case.
+ *   <li>{@code Outcomes}: within about 250 ms, the leader records in the log which commands it has accepted and
+ *       rejected. A replica stops if it rejects an accepted command, or has applied a rejected one before the record
+ *       came. Otherwise, it leaves rejected commands out. An operator can accept a difference.
+ *   <li>{@code DigestVote}: a replica stops if most replicas of its build, and at least two, agree on another state. A
+ *       build is what a {@code MachineRelease} describes.
  * </ol>
+ *
+ * <p>{@code AnswerComparison} carries out both: the replica hands over its leadership, leaves the in-sync set, and
+ * answers no read. In the first case, one that is still starting may continue from the leader's snapshot instead.
  *
  * <p>The other classes, by subject:
  *
