@@ -92,7 +92,7 @@ final class Hub {
     /** Writes what waits for each peer, as far as its socket accepts it. */
     void flush() {
         for (SendQueue outbox : outboxes.values()) {
-            outbox.writable();
+            outbox.flush();
         }
     }
 

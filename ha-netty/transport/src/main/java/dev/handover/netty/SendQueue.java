@@ -108,6 +108,13 @@ final class SendQueue {
         }
     }
 
+    /** Writes now, unless the socket is full: with TLS, even an empty flush would then add to what waits. */
+    void flush() {
+        if (channel.isWritable()) {
+            writable();
+        }
+    }
+
     /** Returns whether something was written since the last call. */
     boolean wroteSinceLastCall() {
         boolean result = wrote || bytes.get() > 0;

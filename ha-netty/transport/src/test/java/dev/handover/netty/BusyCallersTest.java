@@ -9,20 +9,28 @@ import dev.handover.OutcomeUnknownException;
 import dev.handover.Tier;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.TestNodes;
+import dev.handover.replication.transport.Transport;
 import dev.handover.shared.SharedCounter;
 import dev.handover.shared.SharedState;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,10 +73,13 @@ class BusyCallersTest {
         });
         awaitProgress(callers);
 
+        int before = unknown.size();
         CountDownLatch resume = new CountDownLatch(1);
         transports.get(nodes.indexOf(leader())).execute(() -> Await.open("the stall ends", resume));
         try {
-            Await.until("a call times out", () -> unknown.stream().anyMatch(text -> !text.contains("interrupted")));
+            Await.until(
+                    "a call times out",
+                    () -> unknown.stream().skip(before).anyMatch(text -> !text.contains("interrupted")));
         } finally {
             resume.countDown();
         }
@@ -87,10 +98,37 @@ class BusyCallersTest {
             assertThat(caller.thread.isAlive()).isFalse();
         }
         SharedCounter counter = surviving.get(0).counter;
-        Await.despiteExceptions("the count is read", () -> counter.get() > 0);
+        AtomicLong count = new AtomicLong();
+        Await.despiteExceptions("the count is read", () -> count.updateAndGet(any -> counter.get()) > 0);
         assertThat(defects).isEmpty();
         assertThat(answers).doesNotHaveDuplicates();
-        assertThat(counter.get()).isBetween((long) answers.size(), (long) answers.size() + unknown.size() + CALLERS);
+        assertThat(count.get()).isBetween((long) answers.size(), (long) answers.size() + unknown.size() + CALLERS);
+    }
+
+    @Test
+    void shouldFlushOnTheThreadOfTheTransportBeforeALeaderAnswers() {
+        LoopbackNodes ports = new LoopbackNodes(directory);
+        Transport real = NettyTransport.listen("127.0.0.1", ports.port("a"));
+        Set<Thread> flushing = ConcurrentHashMap.newKeySet();
+        InvocationHandler noting = (self, method, arguments) -> {
+            if (method.getName().equals("flush")) {
+                flushing.add(Thread.currentThread());
+            }
+            return method.invoke(real, arguments);
+        };
+        nodes.add(HaNode.builder(NodeId.of("a"))
+                .voters(ports.voters("a"))
+                .transport((Transport)
+                        Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Transport.class}, noting))
+                .dataDirectory(directory)
+                .start());
+        SharedCounter counter = SharedState.join(nodes.get(0), "calls").counter("calls");
+
+        Await.despiteExceptions("a turn has applied a command", () -> counter.add(1) > 0 && !flushing.isEmpty());
+
+        CompletableFuture<Thread> own = new CompletableFuture<>();
+        real.execute(() -> own.complete(Thread.currentThread()));
+        assertThat(flushing).containsExactly(own.join());
     }
 
     private void start(String kind) throws Exception {

@@ -53,7 +53,7 @@ class RoundTripsTest {
         return all.toNanos() / (double) ROUND_TRIP.toNanos() / CALLS;
     }
 
-    /** The simulated delays vary, so the means are 1.25 and 1.73. Waiting for the leader takes two round trips. */
+    /** The simulated delays vary, so the means are 1.24 and 1.71. Waiting for the leader takes two round trips. */
     @ParameterizedTest
     @CsvSource({"2, 1.35", "3, 1.75"})
     void shouldAnswerAFollowersWriteBeforeTheLeaderDoes(int instances, double most) {

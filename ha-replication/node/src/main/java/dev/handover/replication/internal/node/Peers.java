@@ -621,7 +621,7 @@ public final class Peers implements TransportListener {
 
     @Override
     public void receivedAll() {
-        node.loop().askForTurn();
+        node.loop().received();
     }
 
     private void refuse(Envelope envelope, Message.Forward forward, Status status, UUID logId) {

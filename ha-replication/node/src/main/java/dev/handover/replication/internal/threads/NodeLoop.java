@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Under load, the transport's thread does most of this in <i>turns</i>, because it must be woken for messages in any
  * case. After it has read all sockets, it steps, applies what is {@linkplain Task#isLight light}, writes each socket
- * once, and then wakes the callers. The event loop's own thread keeps the timers.
+ * once, and then wakes the callers; the last three steps for one group after the other. The event loop's own thread
+ * keeps the timers.
  */
 public final class NodeLoop extends Worker {
     /** The replica of one group, as the event loop uses it. All methods are called on the event loop. */
@@ -230,30 +231,57 @@ public final class NodeLoop extends Worker {
         }
     }
 
-    /** Has the transport's thread take a turn after it has read all sockets, or else wakes the workers. Any thread. */
-    public void askForTurn() {
-        if (!hasTurn.get() && hasTurn.compareAndSet(false, true) && !sender.test(turn)) {
+    /** Has a turn follow when all sockets are read. If the transport has no thread for it, the caller takes it now. */
+    public void received() {
+        if (claimTurn() && !sendTurn()) {
+            turn();
+        }
+    }
+
+    private void askForTurn() {
+        if (claimTurn() && !sendTurn()) {
             hasTurn.set(false);
             wakeWorkers();
         }
     }
 
-    private void turn() {
-        help();
-        Worker applier = takeApplier();
-        if (applier != null && applier.sleeps()) {
-            applier.helpIfLight();
+    private boolean claimTurn() {
+        return !hasTurn.get() && hasTurn.compareAndSet(false, true);
+    }
+
+    private boolean sendTurn() {
+        try {
+            return sender.test(turn);
+        } catch (RuntimeException | Error e) { // otherwise, no turn would ever follow
+            hasTurn.set(false);
+            wakeWorkers();
+            throw e;
         }
-        boolean mayGoOn = ++busyTurns < MAX_BUSY_TURNS;
-        hasTurn.set(false);
-        if (helpedNext == null && !(hasTasks() && sleeps())) {
-            busyTurns = 0;
-        } else if (mayGoOn) {
+    }
+
+    private void turn() {
+        int number = busyTurns + 1;
+        try {
+            help();
+            Worker applier = takeApplier();
+            if (applier != null && applier.sleeps()) {
+                applier.helpIfLight();
+            }
+        } finally {
+            busyTurns = hasWorkForTurn() ? number % MAX_BUSY_TURNS : 0;
+            hasTurn.set(false);
+        }
+        if (!hasWorkForTurn()) {
+            return;
+        } else if (number < MAX_BUSY_TURNS) {
             askForTurn();
         } else {
-            busyTurns = 0;
             wakeWorkers();
         }
+    }
+
+    private boolean hasWorkForTurn() {
+        return helpedNext != null || hasTasks() && sleeps();
     }
 
     private void wakeWorkers() {

@@ -136,8 +136,8 @@ public abstract class Worker implements Environment.Holder {
 
     /**
      * Runs the waiting tasks on the calling thread, unless another thread is running them and will find the rest as
-     * well. If tasks continue to arrive, they are soon {@linkplain #passOnTasks passed on}. Must not be called by a thread
-     * that this one waits for.
+     * well. If tasks continue to arrive, they are soon {@linkplain #passOnTasks passed on}. Must not be called by a
+     * thread that this one waits for.
      */
     public final void help() {
         help(false);
@@ -152,7 +152,7 @@ public abstract class Worker implements Environment.Holder {
         if (!mailbox.hasTasks()) {
             return;
         }
-        if (ending || killed) {
+        if (mustEnd()) {
             mailbox.wake();
             return;
         }
@@ -183,10 +183,14 @@ public abstract class Worker implements Environment.Holder {
         }
         boolean due =
                 sleepNanos < IDLE_NANOS && environment.nanoTime() + sleepNanos + EARLY_NANOS - asleepUntilNanos < 0;
-        if (due || ending || killed) {
+        if (due || mustEnd()) {
             mailbox.wake();
         }
         afterHelp();
+    }
+
+    private boolean mustEnd() {
+        return ending || killed || helperFailure != null;
     }
 
     /** Sets the action that runs on this thread if an error ends it. Call it before the start. */

@@ -1,12 +1,14 @@
 package dev.handover.replication.internal.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.internal.Environment;
 import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.Worker;
 import dev.handover.replication.protocol.ProtocolOptions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -18,16 +20,15 @@ import org.junit.jupiter.api.Test;
 
 /** The turns of the transport's thread, whose part the test's thread plays. */
 class TurnTest {
+    /** Less than the time after which a worker wakes by itself. */
+    private static final Duration SOON = Duration.ofSeconds(5);
+
     private final Queue<Runnable> turns = new ConcurrentLinkedQueue<>();
     private final List<String> done = new CopyOnWriteArrayList<>();
     private volatile boolean hasThread = true;
-    private final NodeLoop loop = new NodeLoop(
-            Environment.SYSTEM,
-            "test-loop",
-            ProtocolOptions.defaults(),
-            0,
-            group -> null,
-            turn -> hasThread && turns.add(turn));
+    private volatile boolean isBroken;
+    private final NodeLoop loop =
+            new NodeLoop(Environment.SYSTEM, "test-loop", ProtocolOptions.defaults(), 0, group -> null, this::send);
     private final Applier applier = new Applier("test-applier", loop, () -> note("write"));
 
     @BeforeEach
@@ -57,7 +58,7 @@ class TurnTest {
     void shouldStepOnceForAllSocketsAndWriteBeforeItWakesCallers() {
         for (String socket : List.of("first", "second")) {
             post(() -> stepAndAnswer(socket));
-            loop.askForTurn();
+            loop.received();
         }
         assertThat(done).as("while sockets are read").isEmpty();
 
@@ -84,12 +85,12 @@ class TurnTest {
         post(() -> stepAndAnswer("sync"));
         loop.help();
 
-        Await.until("the caller is woken", () -> done.size() == 2);
+        Await.until("the caller is woken", SOON, () -> done.size() == 2);
         assertThat(done).containsExactly("step sync", "wake sync on test-applier");
     }
 
     @Test
-    void shouldReturnToItsSocketsWhileTasksKeepArriving() throws Exception {
+    void shouldReturnToItsSocketsWhileTasksKeepArriving() {
         CompletableFuture<Void> onOwnThread = new CompletableFuture<>();
         post(new Runnable() {
             @Override
@@ -108,7 +109,72 @@ class TurnTest {
             turns.remove().run();
         }
 
-        Await.get(onOwnThread);
+        Await.until("its own thread takes over", SOON, onOwnThread::isDone);
+    }
+
+    @Test
+    void shouldTakeTheTurnOnTheDeliveringThreadIfTheTransportHasNoOther() {
+        hasThread = false;
+        post(() -> stepAndAnswer("first"));
+
+        loop.received();
+
+        assertThat(done).containsExactly("step first", "write", "wake first");
+    }
+
+    @Test
+    void shouldPassWhatAnotherHelperLeavesToATurn() {
+        post(new Runnable() {
+            @Override
+            public void run() {
+                note("step");
+                if (done.size() < 4) {
+                    post(this);
+                }
+            }
+        });
+        loop.help();
+        assertThat(done).hasSize(3);
+
+        turns.remove().run();
+
+        assertThat(done).hasSize(4);
+    }
+
+    @Test
+    void shouldAskForTurnsAgainAfterTheTransportHasThrown() {
+        isBroken = true;
+        assertThatThrownBy(loop::received).hasMessage("broken");
+        isBroken = false;
+
+        loop.received();
+
+        assertThat(turns).hasSize(1);
+    }
+
+    @Test
+    void shouldStepNoMoreAfterAnErrorInALaterBatch() {
+        CompletableFuture<Throwable> failure = new CompletableFuture<>();
+        loop.whenFailed(failure::complete);
+        post(() -> post(() -> {
+            post(() -> note(loop.isCurrentThread() ? "answer callers" : "step"));
+            throw new AssertionError("halfway");
+        }));
+
+        loop.received();
+        while (!turns.isEmpty()) {
+            turns.remove().run();
+        }
+
+        Await.until("the loop has ended", SOON, () -> failure.isDone() && !done.isEmpty());
+        assertThat(done).containsExactly("answer callers");
+    }
+
+    private boolean send(Runnable turn) {
+        if (isBroken) {
+            throw new IllegalStateException("broken");
+        }
+        return hasThread && turns.add(turn);
     }
 
     private void post(Runnable task) {

@@ -277,13 +277,18 @@ final class SimulatedTransport implements Transport, Environment.Holder {
         dialler(peer).disconnected(rejected);
     }
 
-    private long turn() {
+    private void runDue() {
         for (Due next = due.peek(); next != null && next.nanos <= network.nowNanos(); next = due.peek()) {
             due.remove().action.run();
         }
-        if (receivedAny && !closed) {
+    }
+
+    private long turn() {
+        runDue();
+        while (receivedAny && !closed) {
             receivedAny = false;
             listener().receivedAll();
+            runDue(); // as on Netty, tasks follow the reads without a sleep
         }
         if (closed) {
             return ManagedThread.END;
