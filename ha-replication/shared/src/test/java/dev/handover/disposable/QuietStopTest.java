@@ -72,9 +72,22 @@ class QuietStopTest {
     }
 
     @Test
-    void shouldWarnOnAStoppingInstanceWhoseLeaderWasKilled() {
+    void shouldWarnOnAStoppingInstanceThatTakesOverFromAKilledLeader() {
         List<Pod> two = pods.start(2);
         prepare(two.get(1));
+        two.get(0).process.kill();
+        pods.pass(10);
+
+        assertThat(logged(Level.WARN))
+                .anyMatch(line -> line.contains("LAST_COPY") && line.contains("take-over from"))
+                .noneMatch(line -> line.contains("has no leader"));
+    }
+
+    @Test
+    void shouldWarnOnAStoppingInstanceThatCannotReplaceItsKilledLeader() {
+        List<Pod> two = pods.start(2);
+        prepare(two.get(1));
+        pods.database.cut(two.get(1).process);
         two.get(0).process.kill();
         pods.pass(10);
 
