@@ -347,6 +347,7 @@ enum ReleaseStory {
             CompletableFuture<?> transfer = transferWithSlowVoters(bank, strict, lax);
             // The amounts alternate, so that the total tells a held command from the rejected one before it.
             for (int i = 0; !transfer.isDone() && !lax.log.status().role().leads(); i++) {
+                assertThat(i).as("the commands that were not held").isLessThan(2);
                 strict.bookOrStop(LARGE - i % 2);
             }
             bank.ended(transfer);
