@@ -142,7 +142,7 @@ final class OrderlyStop {
         boolean unread = configuration.epoch() < state.highestEpoch && !following.suspects();
         boolean counted = configuration.isInSync(state.self) || unread && state.limit.isSet();
         if (!counted || (leader == null ? !unread : !state.connected.contains(leader))) {
-            return "did not lead";
+            return counted && isNeededForFailover(configuration) ? null : "did not lead";
         } else if (leader == null || !state.epochIsDurable()) { // R2: no message before its epoch is durable
             return null;
         }
@@ -152,5 +152,15 @@ final class OrderlyStop {
             state.send(leader, new Message.Goodbye(state.highestEpoch));
         }
         return null;
+    }
+
+    /** R26: returns whether a member that stays can replace the lost leader only with the promise of this one. */
+    private boolean isNeededForFailover(Configuration configuration) {
+        return configuration.commitsWithoutOne()
+                && configuration.inSync().stream()
+                        .anyMatch(member -> !member.equals(state.self)
+                                && !member.equals(configuration.leader())
+                                && state.reachable(member)
+                                && !state.readiness.isStopping(member));
     }
 }

@@ -91,6 +91,44 @@ class TailRecoveryTest {
     // ---- the promise
 
     @Test
+    void shouldDelayItsStopUntilTheSuccessorOfALostLeaderHasItsPromise() {
+        CoreBench bench = stopsAndLosesItsLeader();
+        bench.tick(200);
+        bench.receive(B, new Message.Prepare(6, 1, 1));
+        bench.persist();
+
+        assertThat(bench.sent(Message.Promise.class)).hasSize(1);
+        assertThat(bench.all(Effect.Stopped.class)).isEmpty();
+    }
+
+    @Test
+    void shouldDelayItsStopForASuccessorForAtMostTheDrainTimeout() {
+        CoreBench bench = stopsAndLosesItsLeader();
+        bench.tick(1900);
+        assertThat(bench.all(Effect.Stopped.class)).isEmpty();
+        bench.tick(100);
+        assertThat(bench.all(Effect.Stopped.class)).hasSize(1);
+    }
+
+    @Test
+    void shouldNotDelayItsStopForAMemberThatStopsTooOrIsGone() {
+        CoreBench beside = stopsAndLosesItsLeader();
+        beside.receive(B, new Message.Readiness(Message.ReadinessState.STOPPING, 0));
+        assertThat(beside.all(Effect.Stopped.class)).hasSize(1);
+
+        CoreBench alone = stopsAndLosesItsLeader();
+        lose(alone, B);
+        assertThat(alone.all(Effect.Stopped.class)).hasSize(1);
+    }
+
+    private static CoreBench stopsAndLosesItsLeader() {
+        CoreBench bench = member(C, THREE, 1);
+        bench.step(new Event.Stop());
+        lose(bench, A);
+        return bench;
+    }
+
+    @Test
     void shouldAskAtOnceAndDoNothingElseBeforeAPromise() {
         CoreBench bench = member(B, THREE, 1, 1);
         lose(bench, A);
