@@ -84,9 +84,9 @@ final class Quorum {
         return serving;
     }
 
-    /** L1: returns whether the database still lacks the barrier. */
-    boolean awaitsTable() {
-        return through.commitLimit() < barrierIndex;
+    /** L1: returns whether the database still lacks an entry up to this index. */
+    boolean awaitsTable(long index) {
+        return through.commitLimit() < index;
     }
 
     long barrierIndex() {

@@ -227,7 +227,17 @@ final class Transfer {
             heldIndex = state.apply.appliedIndex();
             holdUntilNanos = state.now + state.options.failureTimeoutNanos();
         }
+        if (leading.awaitsDatabase() && !hasSameBuild(heir)) {
+            // Callers get their answers when the database is back, and the proposal would wait for it, too.
+            long timeout = state.options.failureTimeoutNanos();
+            deadlineNanos = Math.max(deadlineNanos, holdLimitNanos());
+            holdUntilNanos = Math.max(holdUntilNanos, Math.min(state.now + timeout, holdLimitNanos() - timeout));
+        }
         return !holdsCommands() || leading.appends().isRecordedOn(heir);
+    }
+
+    private long holdLimitNanos() {
+        return heldSinceNanos + HOLD_DRAIN_TIMEOUTS * state.options.drainTimeoutNanos();
     }
 
     private boolean hasSameBuild(FollowerProgress heir) {
@@ -260,8 +270,7 @@ final class Transfer {
         phase = Phase.PROPOSED;
         if (heldIndex >= 0 && !state.outcomes.sameBuild().contains(heir.node())) {
             // O2: that build may decide otherwise, so no command is answered while it may already lead.
-            deadlineNanos =
-                    Math.max(deadlineNanos, heldSinceNanos + HOLD_DRAIN_TIMEOUTS * state.options.drainTimeoutNanos());
+            deadlineNanos = Math.max(deadlineNanos, holdLimitNanos());
             holdUntilNanos = deadlineNanos;
         }
         Configuration next = state.successor(
