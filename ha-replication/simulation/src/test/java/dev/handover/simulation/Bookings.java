@@ -3,6 +3,7 @@ package dev.handover.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.CommandRejectedException;
+import dev.handover.archive.internal.database.DatabaseArchiveStore;
 import dev.handover.replication.Consistency;
 import dev.handover.simulation.Bank.Pod;
 import java.nio.ByteBuffer;
@@ -36,6 +37,7 @@ final class Bookings {
         long toldNanos = Long.MAX_VALUE;
         boolean isAccepted;
         boolean isPending = true;
+        private boolean isBulky;
 
         // What the replicas have made of it.
         private long firstAppliedNanos = Long.MAX_VALUE;
@@ -82,6 +84,9 @@ final class Bookings {
 
     long servedNanos;
 
+    /** When a large command was last applied for the first time. */
+    long bulkAppliedNanos;
+
     /** How long the store takes for an answer. A record may need two. */
     long storeNanos;
 
@@ -92,6 +97,9 @@ final class Bookings {
         bank.decisions = (id, isAccepted) -> {
             Booking booking = all.get(id);
             booking.firstAppliedNanos = Math.min(booking.firstAppliedNanos, bank.simulator.nowNanos());
+            if (booking.isBulky) {
+                bulkAppliedNanos = Math.max(bulkAppliedNanos, booking.firstAppliedNanos);
+            }
             booking.isAcceptedSomewhere |= isAccepted;
             booking.isRejectedSomewhere |= !isAccepted;
         };
@@ -99,6 +107,7 @@ final class Bookings {
 
     Booking submit(Pod pod, int amount, int bytes) {
         Booking booking = new Booking(pod, amount);
+        booking.isBulky = bytes > DatabaseArchiveStore.PART_BYTES;
         all.add(booking);
         pending.add(booking);
         if (amount > Bank.SMALL) {

@@ -5,7 +5,6 @@ import static dev.handover.simulation.Bank.MEDIUM;
 import static dev.handover.simulation.Bank.SMALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.archive.internal.database.DatabaseArchiveStore;
 import dev.handover.simulation.Bank.Pod;
 import dev.handover.simulation.Bank.Trait;
 import dev.handover.simulation.Bookings.Booking;
@@ -57,7 +56,7 @@ final class ServiceLife {
     /** What a commit takes besides the store: the network, and a sync. */
     private static final Duration COMMIT = Duration.ofMillis(15);
 
-    /** Longer than a transfer's time-out of 2 s, and shorter than the 4 s for which it holds commands. */
+    /** Longer than a transfer's time-out of 2 s, and as long as it waits for commands that are written through. */
     private static final Duration LONGEST_STALL = Duration.ofMillis(3500);
 
     /** Together, they are more than a replica passes to its state machine at a time. */
@@ -316,6 +315,8 @@ final class ServiceLife {
         }
         if (slots.stream().anyMatch(slot -> slot.release.differsOnlyInSettingsFrom(leader.release))) {
             bookings.expose(FAILURE_TIMEOUT, time.plusSeconds(1));
+        } else if (writesThrough && stalls) {
+            bookings.expose(LONGEST_STALL, time.plusSeconds(1)); // the transfer has stopped waiting for the record
         }
         bookings.disturbed(time);
         ableNanos = now() + time.toNanos();
@@ -410,10 +411,6 @@ final class ServiceLife {
     private void submitBulk(Slot leader) {
         boolean isBulky = random.nextInt(4) == 0;
         bank.transcript.note(isBulky ? "large commands" : "many commands");
-        if (isBulky) { // a leader that writes through needs a statement for each part
-            ableNanos =
-                    now() + storeTime.toNanos() * BULKY_COMMANDS * (BULKY_BYTES / DatabaseArchiveStore.PART_BYTES + 1);
-        }
         for (int left = isBulky ? BULKY_COMMANDS : 300; left > 0 && leader.isReady(); left--) {
             bookings.submit(leader.pod, amount(), isBulky ? BULKY_BYTES : 5);
         }
@@ -493,6 +490,9 @@ final class ServiceLife {
             slots.stream().filter(slot -> slot.pod != null).forEach(this::probe);
             if (ready.stream().allMatch(this::mayStop)) {
                 ableNanos = Math.max(ableNanos, now());
+            }
+            if (writesThrough) { // commands queue behind large ones, each of which needs several statements
+                ableNanos = Math.max(ableNanos, bookings.bulkAppliedNanos);
             }
             if (releases != EQUAL || !ready.isEmpty() || slots.stream().noneMatch(Slot::runs)) {
                 readyNanos = now();
