@@ -123,6 +123,18 @@ class OpsActionsTest {
         return response.body().strip();
     }
 
+    @Test
+    void shouldSwitchABreakerOnlyWithATarget() throws Exception {
+        Guard guard = Guard.named("partner").build();
+        nodes.keep(nodes.modelA.guards(guard.registry()));
+        for (String action : List.of("open-guard", "disable-guard")) {
+            HttpResponse<String> refused = act(action, "partner", "", "partner", true);
+            assertThat(refused.statusCode()).isEqualTo(400);
+            assertThat(refused.body()).contains("'target'", "until-resumed");
+        }
+        assertThat(guard.status().breaker()).isEqualTo("closed");
+    }
+
     private void awaitStep(SwitchStep step) {
         Await.until(step + " is seen", () -> green.status().step() == step && status().contains(step + " to "));
     }

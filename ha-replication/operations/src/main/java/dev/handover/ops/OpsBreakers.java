@@ -55,7 +55,12 @@ final class OpsBreakers {
     }
 
     private static OpsHandler begin(SwitchStore store, String name, boolean open, String help) {
-        return new OpsHandler(new OpsAction(open ? OPEN : DISABLE, name, DURATIONS, help), (duration, user) -> {
+        String action = open ? OPEN : DISABLE;
+        return new OpsHandler(new OpsAction(action, name, DURATIONS, help), (duration, user) -> {
+            if (duration == null) { // otherwise a misspelled field would begin a switch without an end
+                throw new IllegalArgumentException(action + " needs the field 'target': a duration of 1 to 9999 with"
+                        + " the unit s, m, h or d, such as 30m, or " + SwitchStore.NO_END);
+            }
             BreakerSwitch next = SwitchStore.begin(
                     name, open, duration, user, store.environment().now());
             CompletableFuture<Void> change = store.change(name, next, Set.of(name));

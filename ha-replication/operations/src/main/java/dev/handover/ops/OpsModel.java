@@ -236,8 +236,9 @@ public final class OpsModel implements AutoCloseable, NodeInternals.PartOwner {
      *
      * <p>Operators can then switch these guards, their groups of endpoints, and the breakers of a {@linkplain
      * GuardRegistry#sharing shared} registry, for all instances. The actions are {@code open-guard} and {@code
-     * disable-guard}, with a duration such as {@code 30m} as their optional target, and {@code resume-guard}. The
-     * breakers also obey after the registration is closed. When the node closes, they keep each switch until its end.
+     * disable-guard}, whose target must be a duration such as {@code 30m} or {@code until-resumed}, and {@code
+     * resume-guard}. The breakers also obey after the registration is closed. When the node closes, they keep each
+     * switch until its end.
      *
      * <p>Call this before the instance serves. The first call blocks until the stored switches apply, for at most 5 s.
      */

@@ -133,8 +133,9 @@ class BreakerSwitchesTest {
             long end = seconds == 0 ? Long.MAX_VALUE : now() + seconds * SECOND - 2_000_000;
             Decision earlier = decisions.get(name);
             Mode before = earlier != null && earlier.end < now() + 3 * SECOND ? Mode.CHANGING : mode(name);
+            String duration = seconds == 0 ? "until-resumed" : seconds + "s";
             cluster.model(through)
-                    .perform(action, name, seconds == 0 ? null : seconds + "s", name)
+                    .perform(action, name, mode == Mode.NONE ? null : duration, name)
                     .join();
             decisions.put(name, new Decision(mode, before, now(), end));
         }

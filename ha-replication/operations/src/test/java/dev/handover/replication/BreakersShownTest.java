@@ -110,12 +110,17 @@ class BreakersShownTest {
 
     @Test
     void shouldNameTheRightNamesAndDurations() {
-        assertThatThrownBy(() -> perform("open-guard", "paymnts", null))
+        assertThatThrownBy(() -> perform("open-guard", "paymnts", "until-resumed"))
                 .hasRootCauseInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("no breaker 'paymnts'; the breakers are [late, payments, plain, stock, stock.x,");
         assertThatThrownBy(() -> perform("open-guard", "payments", "soon"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll("'soon'", "s, m, h or d");
+        for (String action : List.of("open-guard", "disable-guard")) {
+            assertThatThrownBy(() -> perform(action, "payments", null))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContainingAll(action, "'target'", "30m", "until-resumed");
+        }
         assertThatThrownBy(() -> perform("resume-guard", "payments", "1m")).hasMessageContaining("takes no duration");
         sleep(3);
         assertThat(reaches("payments")).isTrue();
@@ -139,7 +144,7 @@ class BreakersShownTest {
 
     @Test
     void shouldKeepTheLastStateWhileTheRecordIsDamaged() {
-        perform("open-guard", "payments", null);
+        perform("open-guard", "payments", "until-resumed");
         RecordStore records = cluster.running.get("a").node().records();
         int version = cluster.simulator
                 .world()
@@ -150,7 +155,7 @@ class BreakersShownTest {
         sleep(10);
         assertThat(reaches("payments")).isFalse();
 
-        perform("open-guard", "plain", null);
+        perform("open-guard", "plain", "until-resumed");
         assertThat(reaches("payments")).isFalse();
         assertThat(reaches("plain")).isFalse();
     }
@@ -160,7 +165,7 @@ class BreakersShownTest {
         perform("open-guard", "payments", "1m");
         cluster.running.get("a").process().shiftWallClock(Duration.ofHours(2));
         cluster.running.get("b").process().shiftWallClock(Duration.ofHours(-2));
-        perform("disable-guard", "plain", null); // makes all read the record again
+        perform("disable-guard", "plain", "until-resumed"); // makes all read the record again
         sleep(50);
         assertThat(clients.values()).noneMatch(client -> client.reaches("payments", false));
         sleep(6);
@@ -169,7 +174,7 @@ class BreakersShownTest {
 
     @Test
     void shouldObeyFromTheFirstCallWithASlowStore() {
-        perform("open-guard", "payments", null);
+        perform("open-guard", "payments", "until-resumed");
         cluster.database.latency(Duration.ofMillis(300), Duration.ofMillis(500));
         PartnerClient client = new PartnerClient();
         cluster.launch("d").model().guards(client.registry);
@@ -178,7 +183,7 @@ class BreakersShownTest {
 
     @Test
     void shouldKeepTheStateWhenTheNodeCloses() {
-        perform("open-guard", "plain", null);
+        perform("open-guard", "plain", "until-resumed");
         cluster.running.get("a").node().close();
         sleep(5);
         assertThat(reaches("plain")).isFalse();
@@ -193,7 +198,7 @@ class BreakersShownTest {
     void shouldEndTimedSwitchesAfterTheNodeHasClosed() {
         perform("open-guard", "plain", "1m");
         perform("open-guard", "payments", "2m");
-        perform("open-guard", "stock", null);
+        perform("open-guard", "stock", "until-resumed");
         cluster.running.get("a").node().close();
         sleep(40);
         assertThat(PartnerClient.NAMES).filteredOn(this::reaches).containsOnly("late");
@@ -231,7 +236,7 @@ class BreakersShownTest {
         System.gc();
         assertThat(unused.get()).isNull();
 
-        perform("open-guard", "plain", null);
+        perform("open-guard", "plain", "until-resumed");
         assertThat(inUse.circuitBreaker("plain").getState()).isEqualTo(CircuitBreaker.State.FORCED_OPEN);
     }
 
@@ -246,7 +251,7 @@ class BreakersShownTest {
 
     @Test
     void shouldCauseNoFurtherPolls() {
-        perform("open-guard", "payments", null);
+        perform("open-guard", "payments", "until-resumed");
         cluster.kill("a", "b", "c");
         HaNode lone = cluster.builder("d", cluster.simulator.newProcess("d")).start();
         sleep(120);

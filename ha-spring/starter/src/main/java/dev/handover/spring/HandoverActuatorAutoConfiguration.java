@@ -66,7 +66,7 @@ import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
  * is safe to exclude it from CSRF protection, because it accepts only JSON.
  *
  * <p>Jobs have the actions {@code run-job}, {@code pause-job} and {@code resume-job}. Circuit breakers have
- * {@code open-guard} and {@code disable-guard}, with an optional target such as {@code 30m}, and {@code resume-guard}.
+ * {@code open-guard} and {@code disable-guard}, with a required target such as {@code 30m}, and {@code resume-guard}.
  * An action that only another instance can carry out is forwarded, if the endpoint is unrestricted there, too.
  *
  * <p>The steps of failovers, transfers and switches are events of their spans, and counters such as

@@ -102,7 +102,7 @@ class BlueGreenPropertyTest {
                 .in(green.getBean(GuardRegistry.class))
                 .critical()
                 .build();
-        Await.get(blue.getBean(OpsModel.class).perform("open-guard", "payments", null, "payments"));
+        Await.get(blue.getBean(OpsModel.class).perform("open-guard", "payments", "until-resumed", "payments"));
         Await.until("green obeys", () -> fresh.status().breaker().equals("switched open"));
 
         String named = "; breaker payments was switched open by an operator until it is resumed";

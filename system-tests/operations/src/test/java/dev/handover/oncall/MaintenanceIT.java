@@ -134,7 +134,7 @@ class MaintenanceIT {
     private void foreignTexts() throws Exception {
         Guard.named(MARKUP).in(shop.bean(0, GuardRegistry.class)).build();
         try (OpsAccess access = shop.bean(0, OpsModel.class).allowActions("key")) {
-            Await.get(access.perform("open-guard", MARKUP, null, MARKUP, MARKUP));
+            Await.get(access.perform("open-guard", MARKUP, "until-resumed", MARKUP, MARKUP));
         }
         String row = "[data-guard='" + MARKUP + "']";
         that(row).containsText("By " + MARKUP);
