@@ -5,6 +5,7 @@ import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.ratelimiter.RequestNotPermitted;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,13 +25,15 @@ final class BreakerLog {
     private final String name;
     private final Time time;
     private final LongSupplier calls;
+    private final BooleanSupplier isSwitched;
     private final AtomicLong nextFullNanos;
     private volatile @Nullable Refusal lastRefusal;
     private volatile boolean loggedOpen;
     private volatile long nextNanos;
 
-    BreakerLog(String name, Time time, LongSupplier calls) {
+    BreakerLog(String name, Time time, LongSupplier calls, BooleanSupplier isSwitched) {
         this.calls = calls;
+        this.isSwitched = isSwitched;
         this.name = name;
         this.time = time;
         nextNanos = time.nanos();
@@ -58,7 +61,8 @@ final class BreakerLog {
 
     private boolean isDue(CircuitBreaker.State state) {
         return switch (state) {
-            case OPEN, FORCED_OPEN -> !loggedOpen && time.nanos() - nextNanos >= 0;
+            // A call can end after a switch has opened the breaker. The switch has its own warning.
+            case OPEN, FORCED_OPEN -> !loggedOpen && time.nanos() - nextNanos >= 0 && !isSwitched.getAsBoolean();
             case HALF_OPEN -> false;
             default -> loggedOpen;
         };

@@ -148,7 +148,7 @@ final class Layers implements BlockingCall.Counter {
         this.notCarriedOut = notCarriedOut;
         probes = new HungProbes(time);
         late = new LateCalls(time, permit -> leave(permit, -1));
-        breakerLog = new BreakerLog(name, time, () -> succeeded.sum() + failed.sum());
+        breakerLog = new BreakerLog(name, time, () -> succeeded.sum() + failed.sum(), this::isSwitchedOpen);
         adaptive = bulkhead instanceof AdaptiveBulkhead found ? found.watching(late) : null;
         deadlines = limiter == null ? null : new Deadlines(time, limitNanos());
     }
@@ -166,6 +166,9 @@ final class Layers implements BlockingCall.Counter {
             throw new GuardOpenException(name, decision);
         }
         if (decision == null && breaker != null && !pastBreaker && refuses(breaker)) {
+            if (isSwitchedOpen()) { // the switch has begun since it was read above
+                return admit(pastBreaker, stamp);
+            }
             refusedOpen.increment();
             breakerLog.check(breaker);
             CircuitBreaker.State state = breaker.getState(); // a breaker refuses calls just before it shows as open

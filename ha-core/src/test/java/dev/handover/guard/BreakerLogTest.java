@@ -1,17 +1,22 @@
 package dev.handover.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.handover.guard.internal.BreakerSwitch;
+import dev.handover.guard.internal.ForcedBreakers;
+import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.github.resilience4j.ratelimiter.RateLimiterConfig;
 import io.github.resilience4j.ratelimiter.RateLimiterRegistry;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +65,30 @@ class BreakerLogTest {
         assertThat(lines()).hasSize(2);
         calls(false, 0);
         assertThat(lines()).hasSize(3).last().asString().contains("opened by hand");
+    }
+
+    @Test
+    void shouldNotWarnIfASwitchBeginsDuringACall() {
+        guard.run(() -> switchOpen(guard));
+
+        assertThat(guard.status().breaker()).isEqualTo("switched open");
+        assertThat(lines()).isEmpty();
+    }
+
+    @Test
+    void shouldAttributeARefusalToASwitchThatBeginsDuringAdmission() {
+        CircuitBreaker breaker = guard.circuitBreaker().orElseThrow();
+        breaker.transitionToOpenState();
+        breaker.getEventPublisher().onCallNotPermitted(event -> switchOpen(guard));
+
+        assertThatThrownBy(() -> guard.run(() -> {})).hasMessageContaining("switched open by an operator");
+        assertThat(GuardAdapters.refusedWithoutSwitch(guard)).isZero();
+        assertThat(lines()).isEmpty();
+    }
+
+    private static void switchOpen(Guard guard) {
+        BreakerSwitch open = new BreakerSwitch(guard.name(), true, "ada", Instant.now(), null);
+        ForcedBreakers.apply(List.of(guard.registry()), Map.of(guard.name(), open));
     }
 
     @Test
