@@ -88,6 +88,41 @@ class VerdictTest {
         startHealthy("a", leader);
     }
 
+    private static boolean namesCutOffNode(OpsVerdict verdict) {
+        return verdict.problems().stream().anyMatch(problem -> problem.title().contains("not reach the leader"));
+    }
+
+    private HaNode launchFourth() {
+        cluster.voters = null;
+        startHealthy("a", "b", "c");
+        HaNode node = cluster.launch("d").node();
+        cluster.simulator.sleep(Duration.ofSeconds(9));
+        return node;
+    }
+
+    @Test
+    void shouldNotCallANodeCutOffThatHasJustJoined() {
+        HaNode fourth = launchFourth();
+        cluster.database.latency(Duration.ofMillis(300), Duration.ofMillis(500));
+        fourth.join(ORDERS, cluster.machines.apply("d"));
+        for (int i = 0; i < 100; i++) {
+            assertThat(List.of(cluster.verdict("a"), cluster.verdict("d"))).noneMatch(VerdictTest::namesCutOffNode);
+            cluster.simulator.sleep(Duration.ofMillis(100));
+        }
+    }
+
+    @Test
+    void shouldReportANewNodeThatNeverReachesTheLeader() {
+        HaNode fourth = launchFourth();
+        cluster.network.cutOneWay("a", "d");
+        cluster.network.cutOneWay("d", "a");
+        cluster.database.cut(cluster.running.get("d").process());
+        fourth.join(ORDERS, cluster.machines.apply("d"));
+
+        assertThat(cluster.await("b", VerdictTest::namesCutOffNode).state()).isEqualTo(State.CRITICAL);
+        assertThat(fourth.status(ORDERS).orElseThrow().epoch()).isZero();
+    }
+
     @Test
     void shouldShowOneCommandAfterMostVotersHaveLostTheirDisks() {
         startHealthy("a", "b", "c");

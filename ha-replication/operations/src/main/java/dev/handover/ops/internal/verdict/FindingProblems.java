@@ -95,6 +95,8 @@ final class FindingProblems {
         List<Finding> found = groups.stream()
                 .filter(group -> group.service == Service.SERVES || group.service == Service.UNSURE)
                 .flatMap(group -> group.findings(Kind.LEADERLESS).stream())
+                // A replica that has just joined has no epoch. It gives a reason if it finds no leader for seconds.
+                .filter(finding -> finding.epoch() > 0 || !finding.text().isEmpty())
                 .toList();
         if (!found.isEmpty()) {
             add(
