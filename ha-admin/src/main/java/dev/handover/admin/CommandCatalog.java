@@ -172,8 +172,9 @@ final class CommandCatalog {
                     all(List.of(JOB, BY), CLUSTER)),
             new AdminCommand(
                     "guard list",
-                    "shows the circuit breakers, and which of them are switched",
-                    "Asks the configuration store only. An instance counts as obeying within five seconds.",
+                    "shows the names of the circuit breakers, and their switches",
+                    "A breaker that is not switched can still be open. The operations page shows the actual states."
+                            + " Asks the configuration store only. An instance counts as obeying within five seconds.",
                     CLUSTER),
             new AdminCommand(
                     "guard open",

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -47,7 +48,8 @@ record GuardCommands(String verb, Arguments arguments) {
             names.forEach(name -> rows.put(name, row(name, "not switched")));
             for (BreakerSwitch one : Store.answer(switches(store).read(), store)) {
                 CommandResult row = row(one.name(), one.state()).with("by", one.user());
-                row = row.with("since", one.since()).with("until", one.until());
+                row = row.with("since", one.since()).withFields("until", one.until());
+                row = row.with("until", Objects.requireNonNullElse(one.until(), "it is resumed"));
                 rows.put(
                         one.name(),
                         row.with("obeying", obeying(one, all).count()).with("instances", instances));

@@ -41,7 +41,7 @@ class GuardCommandsTest {
                 .filter(line -> line.startsWith("ha-admin guard"))
                 .map(line -> line.replaceAll("^ha-admin | *#.*", ""))
                 .toList();
-        List<String> states = List.of("switched open", "switched open", "switched off", "closed");
+        List<String> states = List.of("switched open", "switched open", "disabled", "closed");
         assertThat(lines).hasSameSizeAs(states);
         try (HaNode node = start()) {
             for (int i = 0; i < lines.size(); i++) {
@@ -67,6 +67,18 @@ class GuardCommandsTest {
             assertThat(run("status").out())
                     .contains("warning: Breaker prices is switched open", ": guard open prices --for 30m")
                     .doesNotContain("\u001b");
+        }
+    }
+
+    @Test
+    @SuppressWarnings("try") // the node only has to run
+    void shouldDescribeASwitchWithoutAnEnd() {
+        try (HaNode node = start()) {
+            assertThat(run("guard open prices --by ada").out()).contains("switched open by ada until it is resumed");
+            assertThat(run("guard disable prices --by ada").out())
+                    .contains("disabled by ada until it is resumed, so it lets calls pass");
+            assertThat(run("guard list").out()).contains("state: disabled", "until: it is resumed");
+            assertThat(run("guard list --json").json().toString()).contains("until=null");
         }
     }
 

@@ -58,7 +58,7 @@ final class BreakerProbe {
                 guard.openFor().isZero()
                         ? afterWait(breaker, limitNanos)
                         : new ServiceStatus(State.DOWN, "its circuit breaker is open");
-            default -> new ServiceStatus(State.UNKNOWN, "its circuit breaker is switched off");
+            default -> new ServiceStatus(State.UNKNOWN, "its circuit breaker is disabled, so it lets calls pass");
         };
     }
 

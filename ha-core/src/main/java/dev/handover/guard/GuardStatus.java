@@ -6,8 +6,8 @@ import java.time.Duration;
  * The state of a guard at one moment, without any type of Resilience4j. Later releases may add components.
  *
  * @param breaker state of the circuit breaker: {@code closed}, {@code open}, {@code half open}, {@code forced open},
- *     {@code metrics only}, {@code disabled}; {@code none} without a breaker; {@code switched open} or {@code switched
- *     off} while an operator has opened or disabled it for all instances
+ *     {@code metrics only}, {@code disabled}; {@code none} without a breaker; {@code switched open} or {@code
+ *     disabled} while an operator has opened or disabled it for all instances
  * @param openFor how much longer an open breaker refuses calls; zero in other states
  * @param inUse number of calls that hold a permit of the bulkhead; 0 without a bulkhead
  * @param limit present number of permits; 0 without a bulkhead, which means no limit

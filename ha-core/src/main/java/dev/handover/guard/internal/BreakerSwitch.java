@@ -23,14 +23,15 @@ public record BreakerSwitch(String name, boolean open, String user, Instant sinc
         return own != null && own.open ? own : all.getOrDefault(group, own);
     }
 
-    /** Returns {@code switched open} or {@code switched off}. */
+    /** Returns {@code switched open} or {@code disabled}. */
     public String state() {
-        return open ? "switched open" : "switched off";
+        return open ? "switched open" : "disabled";
     }
 
     /** Returns the state, the user and the end, in one line. */
     public String describe() {
         return state() + " by " + Loggers.escaped(user) + " until "
-                + (until == null ? "it is resumed" : until.truncatedTo(ChronoUnit.SECONDS));
+                + (until == null ? "it is resumed" : until.truncatedTo(ChronoUnit.SECONDS))
+                + (open ? "" : ", so it lets calls pass");
     }
 }

@@ -75,8 +75,8 @@ class MaintenanceIT {
 
     private void disableAndResume() {
         press(STOCK, "disable-guard", "until-resumed");
-        that(STOCK).containsText(Pattern.compile("switched off.*By ada, until it is resumed. Obeyed by 3 of 3"));
-        that("#first").containsText("Breaker stock is switched off");
+        that(STOCK).containsText(Pattern.compile("disabled.*By ada, until it is resumed. Obeyed by 3 of 3"));
+        that("#first").containsText("Breaker stock is disabled");
         that("#changes").containsText("ada: disable-guard stock");
         press(STOCK, "resume-guard", null);
         that(STOCK).containsText("all closed");
