@@ -75,8 +75,8 @@ class MaintenanceIT {
 
     private void disableAndResume() {
         press(STOCK, "disable-guard", "until-resumed");
-        that(STOCK).containsText(Pattern.compile("switched off.*By ada, until it is resumed. Obeyed by 3 of 3"));
-        that("#first").containsText("Breaker stock is switched off");
+        that(STOCK).containsText(Pattern.compile("disabled.*By ada, until it is resumed. Obeyed by 3 of 3"));
+        that("#first").containsText("Breaker stock is disabled");
         that("#changes").containsText("ada: disable-guard stock");
         press(STOCK, "resume-guard", null);
         that(STOCK).containsText("all closed");
@@ -134,7 +134,7 @@ class MaintenanceIT {
     private void foreignTexts() throws Exception {
         Guard.named(MARKUP).in(shop.bean(0, GuardRegistry.class)).build();
         try (OpsAccess access = shop.bean(0, OpsModel.class).allowActions("key")) {
-            Await.get(access.perform("open-guard", MARKUP, null, MARKUP, MARKUP));
+            Await.get(access.perform("open-guard", MARKUP, "until-resumed", MARKUP, MARKUP));
         }
         String row = "[data-guard='" + MARKUP + "']";
         that(row).containsText("By " + MARKUP);
