@@ -60,8 +60,12 @@ final class Deployment implements AutoCloseable {
     }
 
     private static String block(String language) throws IOException {
-        String page = ProjectFiles.page("operations/monitor.md");
-        int start = page.indexOf("```" + language + "\n", page.indexOf("### A login")) + language.length() + 4;
+        return block("operations/monitor.md", "### A login", language);
+    }
+
+    static String block(String name, String heading, String language) throws IOException {
+        String page = ProjectFiles.page(name);
+        int start = page.indexOf("```" + language + "\n", page.indexOf(heading)) + language.length() + 4;
         return page.substring(start, page.indexOf("```", start));
     }
 
@@ -182,7 +186,12 @@ final class Deployment implements AutoCloseable {
 
     /** Runs the manual's command for scripts. */
     String typeCommand() throws IOException {
-        return Program.of("sh", "-c", block("sh").replace("10.0.0.100:8081", "127.0.0.1:" + operations))
+        return type(block("sh"));
+    }
+
+    /** Runs a command of the manual on this deployment. */
+    String type(String command) {
+        return Program.of("sh", "-c", command.replace("10.0.0.100:8081", "127.0.0.1:" + operations))
                 .env("PASSWORD", PASSWORD)
                 .succeed();
     }

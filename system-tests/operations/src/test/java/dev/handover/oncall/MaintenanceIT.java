@@ -15,6 +15,7 @@ import dev.handover.guard.GuardRegistry;
 import dev.handover.harness.PostgresServer;
 import dev.handover.ops.OpsAccess;
 import dev.handover.ops.OpsModel;
+import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -67,6 +68,7 @@ class MaintenanceIT {
 
             disableAndResume();
             wrongInput();
+            openByTheManualsRequest();
             maintenance();
             foreignTexts();
             assertThat(complaints).isEmpty();
@@ -90,6 +92,16 @@ class MaintenanceIT {
         HttpResponse<String> duration = post("{\"subject\":\"stock\",\"confirm\":\"stock\",\"target\":\"soon\"}");
         assertThat(duration.statusCode()).isEqualTo(400);
         assertThat(duration.body()).contains("s, m, h or d");
+        HttpResponse<String> field = post("{\"subject\":\"stock\",\"confirm\":\"stock\",\"duration\":\"5s\"}");
+        assertThat(field.statusCode()).isEqualTo(400);
+        assertThat(field.body()).contains("needs the field 'target'");
+    }
+
+    private void openByTheManualsRequest() throws IOException {
+        String request = Deployment.block("rules/guards.md", "## Switches", "sh");
+        assertThat(shop.type(request.replace("prices", "stock"))).contains("switched open by ada until 2");
+        press(STOCK, "resume-guard", null);
+        that(STOCK).containsText("all closed");
     }
 
     private HttpResponse<String> post(String json) {
