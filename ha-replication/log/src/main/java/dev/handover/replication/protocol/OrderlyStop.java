@@ -161,6 +161,6 @@ final class OrderlyStop {
                         .anyMatch(member -> !member.equals(state.self)
                                 && !member.equals(configuration.leader())
                                 && state.reachable(member)
-                                && !state.readiness.isStopping(member));
+                                && !state.readiness.hasAnnouncedStop(member));
     }
 }

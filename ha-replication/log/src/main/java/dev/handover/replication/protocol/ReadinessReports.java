@@ -101,6 +101,12 @@ final class ReadinessReports {
         return said(id) == ReadinessState.STOPPING;
     }
 
+    /** Unlike {@link #isStopping(ReplicaId)}, this does not expire. Only the leader gets a report repeatedly. */
+    boolean hasAnnouncedStop(ReplicaId id) {
+        Said last = said.get(id);
+        return last != null && last.state == ReadinessState.STOPPING;
+    }
+
     private ReadinessState said(ReplicaId id) {
         Said last = said.get(id);
         return last == null || state.now >= last.untilNanos ? ReadinessState.READY : last.state;

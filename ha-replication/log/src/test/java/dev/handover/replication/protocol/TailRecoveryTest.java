@@ -112,8 +112,11 @@ class TailRecoveryTest {
 
     @Test
     void shouldNotDelayItsStopForAMemberThatStopsTooOrIsGone() {
-        CoreBench beside = stopsAndLosesItsLeader();
+        CoreBench beside = member(C, THREE, 1);
         beside.receive(B, new Message.Readiness(Message.ReadinessState.STOPPING, 0));
+        beside.tick(1000); // B does not repeat it
+        beside.step(new Event.Stop());
+        lose(beside, A);
         assertThat(beside.all(Effect.Stopped.class)).hasSize(1);
 
         CoreBench alone = stopsAndLosesItsLeader();
