@@ -26,7 +26,7 @@ final class Bookings {
     private static final long SETTLED_NANOS = Duration.ofSeconds(3).toNanos();
 
     /** A time in which the stated limit lets a successor decide commands again. */
-    private record Exposure(long fromNanos, long toNanos) {}
+    private record Exposure(long fromNanos, long toNanos, long submittedBeforeNanos) {}
 
     /** One command. */
     final class Booking {
@@ -55,7 +55,9 @@ final class Bookings {
         /** Returns whether a successor may have decided it again. */
         boolean isExposed() {
             return exposures.stream()
-                    .anyMatch(time -> firstAppliedNanos > time.fromNanos && firstAppliedNanos < time.toNanos);
+                    .anyMatch(time -> firstAppliedNanos > time.fromNanos
+                            && firstAppliedNanos < time.toNanos
+                            && submittedNanos < time.submittedBeforeNanos);
         }
 
         private boolean isFinal() {
@@ -142,14 +144,20 @@ final class Bookings {
     /** Notes that the leader fails now, and may still answer during this time. */
     void leaderFails(Duration time) {
         long now = bank.simulator.nowNanos();
-        exposures.add(new Exposure(now - unrecordedNanos(), now + time.toNanos() + TRANSIT_NANOS));
+        exposures.add(new Exposure(now - unrecordedNanos(), now + time.toNanos() + TRANSIT_NANOS, Long.MAX_VALUE));
         disturbed(time);
     }
 
     /** Notes that the leader may answer commands in this time from now on, although it is already replaced. */
     void expose(Duration from, Duration to) {
         long now = bank.simulator.nowNanos();
-        exposures.add(new Exposure(now + from.toNanos(), now + to.toNanos()));
+        exposures.add(new Exposure(now + from.toNanos(), now + to.toNanos(), Long.MAX_VALUE));
+    }
+
+    /** Does the same only for the commands that a transfer which begins now cannot hold any more. */
+    void exposeWaiting(Duration from, Duration to) {
+        long now = bank.simulator.nowNanos();
+        exposures.add(new Exposure(now + from.toNanos(), now + to.toNanos(), now + TRANSIT_NANOS));
     }
 
     /** Notes that records may be late during this time. */

@@ -316,7 +316,7 @@ final class ServiceLife {
         if (slots.stream().anyMatch(slot -> slot.release.differsOnlyInSettingsFrom(leader.release))) {
             bookings.expose(FAILURE_TIMEOUT, time.plusSeconds(1));
         } else if (writesThrough && stalls) {
-            bookings.expose(LONGEST_STALL, time.plusSeconds(1)); // the transfer has stopped waiting for the record
+            bookings.exposeWaiting(LONGEST_STALL.minus(storeTime), time.plusSeconds(1));
         }
         bookings.disturbed(time);
         ableNanos = now() + time.toNanos();

@@ -63,8 +63,24 @@ class TransferWithWriteThroughTest {
         assertThat(Duration.ofNanos(bank.simulator.nowNanos() - begun)).isLessThan(ofMillis(limitMillis));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 30})
+    void shouldNotDelayTheHandOverOfALeaderWithoutAConnection(int drainSeconds) {
+        bank.settings = builder -> builder.drainTimeout(Duration.ofSeconds(drainSeconds));
+        Pod leader = leader();
+        Pod heir = bank.start("b", "2", LIMIT).ready();
+        leader.trickle(1);
+
+        bank.database.denyArchiveConnections(leader.process::equals);
+        CompletableFuture<byte[]> unused = submitLargeAmount(leader);
+        long begun = bank.simulator.nowNanos();
+        bank.await("the heir leads", () -> heir.log.status().role().leads());
+
+        assertThat(Duration.ofNanos(bank.simulator.nowNanos() - begun)).isLessThan(ofMillis(6500));
+    }
+
     private Pod leader() {
-        bank.settings = builder -> builder.writeThrough(true);
+        bank.settings = bank.settings.andThen(builder -> builder.writeThrough(true));
         bank.delayStore(ofMillis(30), List.of());
         return bank.start("a", "1", LIMIT).ready();
     }

@@ -150,14 +150,11 @@ final class LeaderRole {
 
     /** L5: returns whether this leader is reconciled, but does not get its barrier into the database. */
     boolean isStuckAtBarrier() {
-        return mayAdmit()
-                && quorum.awaitsTable(quorum.barrierIndex())
-                && state.now - epochSinceNanos >= state.options.failureTimeoutNanos();
+        return mayAdmit() && quorum.awaitsTable() && state.now - epochSinceNanos >= state.options.failureTimeoutNanos();
     }
 
-    /** L1: returns whether this leader serves, but its commits wait for the table or for the store lease. */
-    boolean awaitsDatabase() {
-        return quorum.isServing() && (quorum.awaitsTable(state.log.lastIndex()) || quorum.awaitsStore());
+    boolean isStalledByDatabase() {
+        return quorum.isStalledByDatabase();
     }
 
     /** Returns the replicas to which the leadership could be transferred. */

@@ -84,9 +84,14 @@ final class Quorum {
         return serving;
     }
 
-    /** L1: returns whether the database still lacks an entry up to this index. */
-    boolean awaitsTable(long index) {
-        return through.commitLimit() < index;
+    /** L1: returns whether the database still lacks the barrier. */
+    boolean awaitsTable() {
+        return through.commitLimit() < barrierIndex;
+    }
+
+    /** L1: returns whether commits wait for the table or for the store lease, but not for long yet. */
+    boolean isStalledByDatabase() {
+        return serving && through.hasSentRecently() && (through.commitLimit() < state.log.lastIndex() || awaitsStore());
     }
 
     long barrierIndex() {

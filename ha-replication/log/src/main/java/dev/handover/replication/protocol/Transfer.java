@@ -227,8 +227,8 @@ final class Transfer {
             heldIndex = state.apply.appliedIndex();
             holdUntilNanos = state.now + state.options.failureTimeoutNanos();
         }
-        if (leading.awaitsDatabase() && !hasSameBuild(heir)) {
-            // Callers get their answers when the database is back, and the proposal would wait for it, too.
+        if (leading.isStalledByDatabase() && !hasSameBuild(heir)) {
+            // The end of a stall would commit these commands and store the proposal at the same time.
             long timeout = state.options.failureTimeoutNanos();
             deadlineNanos = Math.max(deadlineNanos, holdLimitNanos());
             holdUntilNanos = Math.max(holdUntilNanos, Math.min(state.now + timeout, holdLimitNanos() - timeout));
