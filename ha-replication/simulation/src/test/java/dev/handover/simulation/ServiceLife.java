@@ -59,6 +59,9 @@ final class ServiceLife {
     /** Longer than a transfer's time-out of 2 s, and as long as it waits for commands that are written through. */
     private static final Duration LONGEST_STALL = Duration.ofMillis(3500);
 
+    /** A stop without a successor waits 2 s for its record, which may need some statements after a stall. */
+    private static final Duration LONGEST_STALL_OF_STOP = Duration.ofMillis(1850);
+
     /** Together, they are more than a replica passes to its state machine at a time. */
     private static final int BULKY_COMMANDS = 20;
 
@@ -308,6 +311,7 @@ final class ServiceLife {
         Duration time = Duration.ofMillis(500 + random.nextLong(LONGEST_STALL.toMillis() - 500));
         Duration delay = stalls ? storeTime : Duration.ofMillis(100 + random.nextInt(300));
         bank.transcript.note("the store " + (stalls ? "stalls" : "takes " + delay) + " for " + time);
+        Duration unrecorded = Duration.ofNanos(bookings.unrecordedNanos());
         delayStore(delay);
         if (stalls) {
             bank.stallStore(time);
@@ -322,6 +326,10 @@ final class ServiceLife {
         ableNanos = now() + time.toNanos();
         boolean stops = leader.leads() && random.nextBoolean();
         if (stops) {
+            boolean isAlone = slots.stream().noneMatch(slot -> slot != leader && slot.isReady());
+            if (isDisposable && isAlone && stalls && time.compareTo(LONGEST_STALL_OF_STOP) > 0) {
+                bookings.expose(unrecorded.negated(), time.plusMillis(200));
+            }
             beginStop(leader);
         } else if (leader.isReady() && target.isReady() && leader != target) {
             CompletableFuture<?> unused = leader.pod.log.transferTo(target.pod.node.id());

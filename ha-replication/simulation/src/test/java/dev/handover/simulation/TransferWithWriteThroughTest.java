@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A transfer begins while a command waits for the database (O2). */
+/** A transfer or a stop begins while a command or its record waits for the database (O2). */
 @Tag(Tier.SLOW)
 class TransferWithWriteThroughTest {
     private final Bank bank = new Bank(1, Store.DISPOSABLE);
@@ -77,6 +77,21 @@ class TransferWithWriteThroughTest {
         bank.await("the heir leads", () -> heir.log.status().role().leads());
 
         assertThat(Duration.ofNanos(bank.simulator.nowNanos() - begun)).isLessThan(ofMillis(6500));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 700", "2, 1800", "5, 4500"})
+    void shouldRecordTheLastOutcomeOfALoneLeaderWithinItsDrainTimeout(int drainSeconds, int stallMillis) {
+        bank.settings = builder -> builder.drainTimeout(Duration.ofSeconds(drainSeconds));
+        Pod strict = leader();
+        strict.trickle(1);
+        assertThatThrownBy(bank.ended(strict.log.submit(new byte[] {LARGE}))::join)
+                .hasCauseInstanceOf(CommandRejectedException.class);
+
+        bank.stallStore(ofMillis(stallMillis));
+        strict.stop();
+
+        bank.start("b", "2").ready().hasEverything();
     }
 
     private Pod leader() {
