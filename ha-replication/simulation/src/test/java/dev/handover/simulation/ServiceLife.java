@@ -127,6 +127,9 @@ final class ServiceLife {
     /** Whether customers book only what all releases accept. */
     private boolean isCalm;
 
+    /** Whether two instances with disks have stopped themselves together, and none has led since. */
+    private boolean hasLostTwo;
+
     private final Duration storeTime;
 
     /** Outages count from this time. */
@@ -496,7 +499,7 @@ final class ServiceLife {
                 bookings.submit(any(ready).pod, amount(), 5);
             }
             slots.stream().filter(slot -> slot.pod != null).forEach(this::probe);
-            if (ready.stream().allMatch(this::mayStop)) {
+            if (survivorWaits() || ready.stream().allMatch(this::mayStop)) {
                 ableNanos = Math.max(ableNanos, now());
             }
             if (writesThrough) { // commands queue behind large ones, each of which needs several statements
@@ -520,6 +523,19 @@ final class ServiceLife {
                     .isLessThan(MAX_OUTAGE_NANOS);
             bank.simulator.sleep(Duration.ofMillis(1 + random.nextInt(120)));
         }
+    }
+
+    /** With disks, the only survivor of a leader and a follower that have stopped themselves waits for one of them. */
+    private boolean survivorWaits() {
+        boolean areTwoFaulted =
+                slots.stream().filter(slot -> slot.runs() && slot.hasFaulted()).count() == 2;
+        hasLostTwo =
+                !isDisposable && (hasLostTwo || areTwoFaulted) && slots.stream().noneMatch(Slot::leads);
+        return hasLostTwo
+                && slots.stream()
+                                .filter(slot -> slot.runs() && !slot.hasFaulted())
+                                .count()
+                        < 2;
     }
 
     private void probe(Slot slot) {
