@@ -22,6 +22,8 @@ final class WriteWindow {
     private static final long MAX_BYTES = 8 << 20;
     /** This part of the window is uploaded before the archive's interval has passed. Smaller uploads cost speed. */
     private static final int URGENT_PART = 4;
+    /** The leader's window may be the least while the uploader's is large. Both count slices, hence the margin. */
+    private static final long MAX_UNURGED_BYTES = MIN_BYTES * 3 / 4;
     /** A smaller backlog is not late for lack of bandwidth, so slower writes would not help. */
     private static final long SMALL_BYTES = 64 << 10;
 
@@ -83,7 +85,7 @@ final class WriteWindow {
         }
         last.lastIndex = entries.get(entries.size() - 1).index();
         last.backlogBytes = backlogBytes;
-        if (backlogBytes >= windowBytes / URGENT_PART) {
+        if (backlogBytes >= Math.min(windowBytes / URGENT_PART, MAX_UNURGED_BYTES)) {
             urge();
         }
     }
