@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Bursts of writes follow quiet times, and the database is fast. No write then waits for the archive's interval (D6). */
+/** With a fast database, no write of a burst after a quiet time waits for the archive's interval (D6). */
 @Tag(Tier.SLOW)
 class WriteBurstsTest {
     private static final int BURSTS = 4;

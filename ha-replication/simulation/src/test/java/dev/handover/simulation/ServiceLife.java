@@ -527,15 +527,11 @@ final class ServiceLife {
 
     /** With disks, the only survivor of a leader and a follower that have stopped themselves waits for one of them. */
     private boolean survivorWaits() {
-        boolean areTwoFaulted =
-                slots.stream().filter(slot -> slot.runs() && slot.hasFaulted()).count() == 2;
-        hasLostTwo =
-                !isDisposable && (hasLostTwo || areTwoFaulted) && slots.stream().noneMatch(Slot::leads);
-        return hasLostTwo
-                && slots.stream()
-                                .filter(slot -> slot.runs() && !slot.hasFaulted())
-                                .count()
-                        < 2;
+        List<Slot> running = slots.stream().filter(Slot::runs).toList();
+        long faulted = running.stream().filter(Slot::hasFaulted).count();
+        boolean isLed = slots.stream().anyMatch(Slot::leads);
+        hasLostTwo = !isDisposable && !isLed && (hasLostTwo || faulted == 2);
+        return hasLostTwo && running.size() - faulted < 2;
     }
 
     private void probe(Slot slot) {
