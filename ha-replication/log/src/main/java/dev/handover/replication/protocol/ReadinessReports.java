@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * this.
  */
 final class ReadinessReports {
-    private record Said(ReadinessState state, long untilNanos) {}
+    private record Said(ReadinessState state, long untilNanos, long epoch) {}
 
     private final ReplicaState state;
     private final Map<ReplicaId, Said> said = new TreeMap<>();
@@ -82,7 +82,8 @@ final class ReadinessReports {
         if (message.state() == ReadinessState.READY) {
             said.remove(from);
         } else {
-            said.put(from, new Said(message.state(), state.now + state.options.failureTimeoutNanos()));
+            long untilNanos = state.now + state.options.failureTimeoutNanos();
+            said.put(from, new Said(message.state(), untilNanos, state.highestEpoch));
         }
     }
 
@@ -101,10 +102,13 @@ final class ReadinessReports {
         return said(id) == ReadinessState.STOPPING;
     }
 
-    /** Unlike {@link #isStopping(ReplicaId)}, this does not expire. Only the leader gets a report repeatedly. */
+    /**
+     * Unlike {@link #isStopping(ReplicaId)}, this lasts for the epoch, because only the leader gets a report
+     * repeatedly. In a later epoch, the replica may have joined again without a new connection.
+     */
     boolean hasAnnouncedStop(ReplicaId id) {
         Said last = said.get(id);
-        return last != null && last.state == ReadinessState.STOPPING;
+        return last != null && last.state == ReadinessState.STOPPING && last.epoch == state.highestEpoch;
     }
 
     private ReadinessState said(ReplicaId id) {

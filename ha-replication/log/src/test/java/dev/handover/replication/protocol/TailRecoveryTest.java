@@ -124,6 +124,17 @@ class TailRecoveryTest {
         assertThat(alone.all(Effect.Stopped.class)).hasSize(1);
     }
 
+    @Test
+    void shouldDelayItsStopForAMemberThatHasStoppedAndJoinedAgain() {
+        CoreBench bench = member(C, THREE, 1);
+        bench.receive(B, new Message.Readiness(Message.ReadinessState.STOPPING, 0));
+        bench.step(new Event.ConfigurationSeen(stored(spared(7, A, A, B, C)))); // A has removed and admitted B
+        bench.persist();
+        bench.step(new Event.Stop());
+        lose(bench, A);
+        assertThat(bench.all(Effect.Stopped.class)).isEmpty();
+    }
+
     private static CoreBench stopsAndLosesItsLeader() {
         CoreBench bench = member(C, THREE, 1);
         bench.step(new Event.Stop());
