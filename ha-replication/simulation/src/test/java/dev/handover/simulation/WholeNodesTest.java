@@ -73,18 +73,23 @@ class WholeNodesTest {
         assertThat(result.failure()).isNull();
     }
 
-    /** D6: with a short store lease, the bound ends before a statement that hangs has timed out. */
+    /**
+     * D6: with a short store lease, the bound ends before a statement that hangs has timed out. The successor has used
+     * the archive when it loses it in turn, so it does not wait either.
+     */
     @Test
     @Tag(Tier.SLOW)
     void shouldGiveWayAsSoonAsASilentArchiveHoldsCommands() {
         Procedure silentForTheLeader = world -> {
             world.sleep(Outages.ARCHIVE_RECOVERY_MILLIS);
-            Instance leader = world.anyLeader();
-            world.platform.database.lock(ArchiveTable.NAME, process -> process == leader.process);
-            world.sleep(16_000);
-            world.awaitService(Duration.ofSeconds(2), "the bound of 15 s");
-            world.platform.database.unlock(ArchiveTable.NAME);
-            world.sleep(Outages.ARCHIVE_RECOVERY_MILLIS);
+            for (String whose : List.of("the first leader", "its successor")) {
+                Instance leader = world.anyLeader();
+                world.platform.database.lock(ArchiveTable.NAME, process -> process == leader.process);
+                world.sleep(16_000);
+                world.awaitService(Duration.ofSeconds(2), "the bound of 15 s for " + whose);
+                world.platform.database.unlock(ArchiveTable.NAME);
+                world.sleep(Outages.ARCHIVE_RECOVERY_MILLIS);
+            }
         };
         World world = new World(-115, silentForTheLeader, Plan::withoutFaults);
         world.platform.lease = Duration.ofSeconds(8);

@@ -61,6 +61,11 @@ final class LossBound {
     /** The archive must have the entries up to this one. */
     private long dueIndex;
 
+    /** The latest epoch with committed entries, and one of the first of these. */
+    private long epoch;
+
+    private long epochIndex;
+
     private Intake intake = Intake.OPEN;
     private long heldSinceNanos;
     private long askedNanos;
@@ -87,7 +92,12 @@ final class LossBound {
         if (entries.get(0).index() > lastIndex + 1) { // the age of what a snapshot has is unknown
             dueIndex = entries.get(0).index() - 1;
         }
-        lastIndex = entries.get(entries.size() - 1).index();
+        LogEntry newest = entries.get(entries.size() - 1);
+        lastIndex = newest.index();
+        if (newest.epoch() != epoch) {
+            epoch = newest.epoch();
+            epochIndex = lastIndex;
+        }
         if (replica.news().reportedRole() == Role.LEARNER) { // and so is that of entries with which it catches up
             dueIndex = replica.driver().commitIndex();
         }
@@ -161,10 +171,12 @@ final class LossBound {
     /** Another member may reach the archive. If none does, the leadership moves ever more seldom. */
     private void giveWay(long nowNanos, long waitedNanos) {
         Configuration known = replica.standing().configuration();
-        boolean wasGiven = known != null && known.reason().endsWith(GIVES_WAY);
+        boolean wasGivenInVain = known != null
+                && known.reason().endsWith(GIVES_WAY)
+                && (epoch < known.epoch() || restorableTo() < epochIndex);
         long pauseNanos = boundNanos << Math.min(attempts, MAX_DOUBLINGS);
         if (nowNanos - gaveWayNanos >= pauseNanos
-                && (!wasGiven || waitedNanos >= pauseNanos)
+                && (!wasGivenInVain || waitedNanos >= pauseNanos)
                 && replica.storeProblem() == null
                 && !replica.standing().isLastCopy(replica.self())) {
             gaveWayNanos = nowNanos;
