@@ -95,21 +95,23 @@ final class FailoverCandidate {
     /**
      * R18: returns whether a stop lets this replica take over. Where new instances replace lost members, a stopping
      * member objects to that (D3), so it must be able to lead them itself. A group on disks waits for its leader
-     * instead.
+     * instead, also if this replica's state is wrong (O4): it would stop as the last copy, and keep that leader out.
      */
     boolean isCandidate() {
         Configuration configuration = agent.configuration();
-        if (!state.isStopping() || configuration == null) {
+        boolean isWrong = state.applier.isWrong();
+        if (configuration == null) {
             return !state.isStopping();
+        } else if (!state.isStopping()) {
+            return !isWrong
+                    || state.storeLease.isRequired()
+                    || configuration.leader().equals(state.self);
         }
         boolean seesNewcomer = state.connected.stream().anyMatch(node -> configuration.inSync().stream()
                 .noneMatch(member -> member.node().equals(node)));
         // Without a newcomer, it would only reopen a group that its leader has closed, or that it cannot close again.
         boolean isNeeded = seesNewcomer || stoppedEpoch != state.highestEpoch && configuration.minInSync() == 1;
-        return isNeeded
-                && !state.stopping
-                && state.storeLease.isRequired()
-                && state.applier.obstacle != Event.Obstacle.WRONG_STATE;
+        return isNeeded && !state.stopping && state.storeLease.isRequired() && !isWrong;
     }
 
     private void propose(VersionedConfiguration known, List<ReplicaId> inSync, String reason) {

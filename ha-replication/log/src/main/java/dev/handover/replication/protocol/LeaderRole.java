@@ -495,7 +495,7 @@ final class LeaderRole {
         }
         boolean committed = state.commitIndex == state.log.lastIndex();
         boolean applied = state.apply.appliedIndex() >= state.commitIndex; // more only after E3
-        if (committed && applied && !appends.lacksRecord()) {
+        if (committed && (applied || state.applier.isWrong()) && !appends.lacksRecord()) {
             return "everything up to " + state.commitIndex + " is committed on " + group.configuration.inSync();
         }
         return state.now >= drainDeadlineNanos

@@ -123,7 +123,12 @@ final class OwnApplier {
 
     /** Returns whether there is so much to apply that requests would wait for long. */
     boolean isBehind() {
-        return obstacle == Event.Obstacle.NONE ? watched && behind : obstacle == Event.Obstacle.WRONG_STATE;
+        return obstacle == Event.Obstacle.NONE ? watched && behind : isWrong();
+    }
+
+    /** O4: returns whether the state is known to be wrong, so that nothing is applied to it any more. */
+    boolean isWrong() {
+        return obstacle == Event.Obstacle.WRONG_STATE;
     }
 
     long appliedIndex() {

@@ -134,7 +134,7 @@ final class ReplicaState {
      * marks its barrier, so that its successor records the commands of that leadership.
      */
     boolean records() {
-        return outcomes.mark() != 0 && applier.obstacle != Event.Obstacle.WRONG_STATE;
+        return outcomes.mark() != 0 && !applier.isWrong();
     }
 
     /** R34: returns how much longer than usual this replica waits for that node, because one of the two is slow. */

@@ -111,7 +111,7 @@ public final class ReplicaShutdown {
             dismissal = why;
             replica.step(Event.Obstacle.WRONG_STATE); // O2: no further record can be expected
             reason = new ReplicaFaultedException(replica.label() + " has stopped itself: " + why);
-            stopping.begin();
+            stopping.beginWithWrongState();
             replica.touch();
         }
     }

@@ -49,6 +49,7 @@ public final class StopSequence {
     private final List<Waiter> waiters = new ArrayList<>();
     private boolean prepared;
     private boolean hasFollowed;
+    private boolean awaitsAnyHeir;
     private Part part = Part.NOT_BEGUN;
     private long deadlineNanos;
 
@@ -72,10 +73,19 @@ public final class StopSequence {
         }
     }
 
+    /**
+     * O5: begins the stop of a replica with a wrong state. If it leads, it waits also for a successor that is not there
+     * yet, because it may have the last copy, and would stop again after each restart.
+     */
+    void beginWithWrongState() {
+        awaitsAnyHeir = true;
+        begin();
+    }
+
     void begin() {
         if (part == Part.NOT_BEGUN) {
             prepare();
-            if (core.role().leads() && !core.isHandingOver()) {
+            if (core.role().leads() && !core.isHandingOver() && !awaitsAnyHeir) {
                 Loggers.log(
                         LOG,
                         replica.node().electionLines().level(replica.group(), Level.INFO, "stops alone"),
@@ -112,7 +122,8 @@ public final class StopSequence {
         if (!waiters.isEmpty()) {
             completeWaiters(handingOver);
         }
-        if (part == Part.HAND_OVER && (isOver() || !handingOver)) {
+        boolean awaitsHeir = handingOver || awaitsAnyHeir && core.role().leads();
+        if (part == Part.HAND_OVER && (isOver() || !awaitsHeir)) {
             enter(Part.ANSWERS);
         }
         // If a proposal that was stored late gives the leadership back meanwhile, it is transferred again.
