@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A replica that cannot replay a command is the only member besides a leader that fails or stops (O4, O5). */
@@ -50,10 +51,10 @@ class WrongFollowerTest {
         }
     }
 
-    /** The follower has not reached the command yet when it takes over. */
+    /** The follower reaches the command only after its proposal. If the store stalls, it is then still a candidate. */
     @ParameterizedTest
-    @EnumSource(names = {"VOTERS", "DATABASE"})
-    void shouldGiveTheLeadershipBackAfterASlowReplay(Store store) {
+    @CsvSource({"VOTERS, 0, LEADER", "DATABASE, 0, LEADER", "VOTERS, 2400, CANDIDATE", "DATABASE, 2400, CANDIDATE"})
+    void shouldGiveTheLeadershipBackAfterASlowReplay(Store store, int stallMillis, Role role) {
         try (Bank bank = new Bank(1, store)) {
             Pod leader = bank.start("a", "1").ready();
             for (int left = 20; left > 0; left--) {
@@ -62,8 +63,9 @@ class WrongFollowerTest {
             Pod wrong = joinWithAWrongState(bank, leader, Duration.ofMillis(100));
 
             leader.process.pause();
-            bank.await("b takes over", () -> wrong.log.status().role().leads());
+            bank.stallStore(Duration.ofMillis(stallMillis));
             bank.await("b reaches the command", () -> wrong.account.total == 20 * SMALL);
+            assertThat(wrong.log.status().role()).isEqualTo(role);
             bank.simulator.sleep(Duration.ofSeconds(1));
             leader.process.resume();
 

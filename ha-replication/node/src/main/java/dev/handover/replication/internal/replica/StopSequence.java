@@ -1,6 +1,7 @@
 package dev.handover.replication.internal.replica;
 
 import dev.handover.NodeId;
+import dev.handover.Role;
 import dev.handover.logging.Loggers;
 import dev.handover.replication.internal.calls.Admission;
 import dev.handover.replication.internal.context.ReplicaContext;
@@ -74,8 +75,8 @@ public final class StopSequence {
     }
 
     /**
-     * O5: begins the stop of a replica with a wrong state. If it leads, it waits also for a successor that is not there
-     * yet, because it may have the last copy, and would stop again after each restart.
+     * O5: begins the stop of a replica with a wrong state. If it leads or is about to, it waits also for a successor
+     * that is not there yet, because it may have the last copy, and would stop again after each restart.
      */
     void beginWithWrongState() {
         awaitsAnyHeir = true;
@@ -122,7 +123,7 @@ public final class StopSequence {
         if (!waiters.isEmpty()) {
             completeWaiters(handingOver);
         }
-        boolean awaitsHeir = handingOver || awaitsAnyHeir && core.role().leads();
+        boolean awaitsHeir = handingOver || awaitsAnyHeir && (core.role().leads() || core.role() == Role.CANDIDATE);
         if (part == Part.HAND_OVER && (isOver() || !awaitsHeir)) {
             enter(Part.ANSWERS);
         }
