@@ -154,6 +154,11 @@ record Release(String name) {
         return preview() >= 9;
     }
 
+    /** Returns whether it stores the operators' switches of breakers, as the releases from preview 12 on do. */
+    boolean hasBreakerSwitches() {
+        return preview() >= 12;
+    }
+
     Api api() throws IOException {
         List<Release> all = all();
         Api api = Api.empty();

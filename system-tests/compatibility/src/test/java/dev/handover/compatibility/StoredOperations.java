@@ -2,8 +2,11 @@ package dev.handover.compatibility;
 
 import dev.handover.Await;
 import dev.handover.GroupId;
+import dev.handover.admin.AdminMain;
 import dev.handover.archive.ArchiveStores;
-import dev.handover.examples.admin.AdminMain;
+import dev.handover.breakers.internal.BreakerSwitches;
+import dev.handover.breakers.internal.SwitchStore;
+import dev.handover.guard.internal.BreakerSwitch;
 import dev.handover.harness.Program;
 import dev.handover.jobs.Jobs;
 import dev.handover.jobs.internal.JobBoard;
@@ -19,16 +22,21 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import org.h2.jdbcx.JdbcDataSource;
 
 /**
  * A disposable instance with a colour, a job and an archive. {@code compatibility/record} runs it with the classes of a
- * release: it leaves a wanted version, a paused job with a failed run, and a restore that can be undone.
+ * release: it leaves a wanted version, a paused job with a failed run, a breaker that is switched open, and a restore
+ * that can be undone.
  */
 final class StoredOperations implements AutoCloseable {
     static final String SCRIPT = "restored.sql";
     static final String JOB = "billing";
+    static final String BREAKER = "stock";
     private static final GroupId SHARED = GroupId.of("shared");
 
     final HaNode node;
@@ -74,6 +82,10 @@ final class StoredOperations implements AutoCloseable {
                 .succeed();
     }
 
+    SwitchStore switches() {
+        return Objects.requireNonNull(BreakerSwitches.of(node).watch().store());
+    }
+
     JobStatus awaitRuns(int count) {
         return Await.value(
                 count + " runs of the job",
@@ -111,6 +123,8 @@ final class StoredOperations implements AutoCloseable {
                     .isEmpty());
             Await.get(JobBoard.of(instance.node).pause(JOB, "alice"));
             Await.value("the wanted version", () -> instance.colours.status().wantedVersion(), "1.0@build"::equals);
+            BreakerSwitch open = SwitchStore.begin(BREAKER, true, SwitchStore.NO_END, "alice", Instant.now());
+            Await.get(instance.switches().change(BREAKER, open, Set.of(BREAKER)));
             index = instance.archivePrice("restored");
             instance.archivePrice("replaced");
         }

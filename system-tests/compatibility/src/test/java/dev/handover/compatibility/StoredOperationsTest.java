@@ -10,6 +10,7 @@ import dev.handover.jobs.internal.JobStatus;
 import dev.handover.jobs.internal.RunResult;
 import dev.handover.takeover.bluegreen.SwitchStatus;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The wanted version, the job runs and the restore that a release has recorded stay in effect. */
+/** The wanted version, the job runs, the switches and the restore that a release has recorded stay in effect. */
 @Timeout(120)
 @ParameterizedClass
 @MethodSource("dev.handover.compatibility.Release#withOperations")
@@ -47,6 +48,10 @@ class StoredOperationsTest {
             SwitchStatus status = Await.value(
                     "a stand-in", today.colours::status, one -> !one.standIn().isEmpty());
             assertThat(status.wantedVersion()).isEqualTo("1.0@build");
+
+            assertThat(Await.get(today.switches().read()))
+                    .extracting(one -> one.name() + " " + one.state() + " by " + one.user())
+                    .isEqualTo(release.hasBreakerSwitches() ? List.of("stock switched open by alice") : List.of());
 
             JobBoard board = JobBoard.of(today.node);
             Await.get(board.refresh());
