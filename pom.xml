@@ -554,15 +554,11 @@
               </group>
               <group>
                 <title>Operations</title>
-                <packages>dev.handover.archive:dev.handover.archive.s3:dev.handover.continuity:dev.handover.event:dev.handover.metrics:dev.handover.netty.ops:dev.handover.ops:dev.handover.replication.admin:dev.handover.replication.recovery</packages>
+                <packages>dev.handover.archive:dev.handover.archive.s3:dev.handover.continuity:dev.handover.event:dev.handover.metrics:dev.handover.netty.ops:dev.handover.ops:dev.handover.replication.admin:dev.handover.replication.protocol:dev.handover.replication.recovery</packages>
               </group>
               <group>
                 <title>Extension points</title>
                 <packages>dev.handover.coordination:dev.handover.replication.database:dev.handover.replication.storage:dev.handover.replication.transport</packages>
-              </group>
-              <group>
-                <title>Internal</title>
-                <packages>dev.handover.evidence:dev.handover.io:dev.handover.logging:dev.handover.netty.port:dev.handover.replication.protocol:dev.handover.replication.register:dev.handover.replication.site:dev.handover.replication.voters:dev.handover.spring.internal*:dev.handover.timing</packages>
               </group>
             </groups>
           </configuration>

@@ -28,7 +28,6 @@
     <module>sharded-counter</module>
     <module>kv-server</module>
     <module>demo</module>
-    <module>ha-admin</module>
     <module>blue-green</module>
     <module>spring-orders</module>
     <module>from-redis</module>

@@ -103,10 +103,6 @@
             <configuration>
               <excludes>
                 <exclude>META-INF/services/**</exclude>
-                <exclude>dev/handover/coordination/**</exclude>
-                <exclude>dev/handover/replication/CheckedOutbox*</exclude>
-                <exclude>dev/handover/replication/InMemory*</exclude>
-                <exclude>dev/handover/replication/TestNodes*</exclude>
                 <exclude>%regex[dev.handover.testkit.(?!SimulatedClusters|internal.database).*]</exclude>
               </excludes>
             </configuration>

@@ -1,14 +1,14 @@
 package parts;
 
-import dev.handover.archive.s3.S3StoreProvider;
+import dev.handover.archive.s3.internal.S3StoreProvider;
 import dev.handover.election.LeaderElection;
-import dev.handover.election.zookeeper.EmbeddedZooKeeper;
-import dev.handover.election.zookeeper.EnsembleMember;
+import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.internal.EnsembleMember;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.guard.Guard;
 import dev.handover.guard.GuardMetrics;
 import dev.handover.jobs.Jobs;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.metrics.HandoverMetrics;
 import dev.handover.metrics.PrometheusMetrics;
 import dev.handover.netty.NettyTransport;

@@ -38,7 +38,8 @@ final class CommonPool {
         String name = target.getName();
         String owner = target.getOwner().getName();
         if (TIMERS.contains(name)) {
-            return !owner.startsWith("dev.handover.timing.") && !owner.equals("dev.handover.internal.Scheduler");
+            return !owner.startsWith("dev.handover.internal.Timers")
+                    && !owner.equals("dev.handover.internal.Scheduler");
         }
         return OTHERS.contains(name)
                 || name.equals("parallel") && owner.startsWith("java.util.stream.")

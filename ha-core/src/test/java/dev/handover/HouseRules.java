@@ -121,11 +121,13 @@ public final class HouseRules {
                 .check(classes);
         noClasses()
                 .that()
-                .resideOutsideOfPackages("dev.handover.logging", "dev.handover.examples..", "dev.handover.jmh..")
+                .resideOutsideOfPackages(
+                        "dev.handover.logging.internal", "dev.handover.examples..", "dev.handover.jmh..")
                 .should()
                 .callMethodWhere(JavaCall.Predicates.target(
                         HasOwner.Predicates.With.owner(HasName.Predicates.name("org.slf4j.LoggerFactory"))))
-                .because("loggers of dev.handover.logging.Loggers escape line breaks in what comes from elsewhere")
+                .because(
+                        "loggers of dev.handover.logging.internal.Loggers escape line breaks in what comes from elsewhere")
                 .allowEmptyShould(true)
                 .check(classes);
         noClasses()

@@ -14,7 +14,7 @@ final class PrivateAccess {
 
     private static final Set<String> ALLOWED = Set.of(
             // These read fields of libraries, and are tested with each supported version.
-            "dev.handover.election.zookeeper.CuratorSettings",
+            "dev.handover.election.zookeeper.internal.CuratorSettings",
             "dev.handover.spring.internal.fields.SpringField",
             // These handle the application's own keys, values, exceptions and methods.
             "dev.handover.guard.ClientErrors",

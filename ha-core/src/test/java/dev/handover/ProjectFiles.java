@@ -5,8 +5,10 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The files of the project, for tests that compare the manual with the code. */
 public final class ProjectFiles {
@@ -35,9 +37,14 @@ public final class ProjectFiles {
 
     /** Returns the names of the pages for users and operators, and of the README, as {@link #page} takes them. */
     public static List<String> userPages() throws IOException {
+        return userPages(ROOT);
+    }
+
+    /** Does the same for another checkout. */
+    public static List<String> userPages(Path root) throws IOException {
         List<String> names = new ArrayList<>(List.of("../README.md"));
         for (String folder : List.of("start", "guides", "rules", "operations")) {
-            try (DirectoryStream<Path> pages = Files.newDirectoryStream(ROOT.resolve("docs/" + folder), "*.md")) {
+            try (DirectoryStream<Path> pages = Files.newDirectoryStream(root.resolve("docs/" + folder), "*.md")) {
                 pages.forEach(page -> names.add(folder + "/" + page.getFileName()));
             }
         }
@@ -71,6 +78,36 @@ public final class ProjectFiles {
         List<Path> found = new ArrayList<>();
         collectSources(ROOT.resolve(library), MAIN, found);
         return found.stream().sorted().toList();
+    }
+
+    /** Returns the Java files of the examples that users may copy. The tools among the examples are left out. */
+    public static List<Path> copyableExamples(Path root) throws IOException {
+        List<Path> found = new ArrayList<>();
+        collectSources(root.resolve("examples"), MAIN, found);
+        collectSources(root.resolve("examples/state-machines"), "", found);
+        List<Path> tools = Stream.of("kv-server", "demo", "harness")
+                .map(root.resolve("examples")::resolve)
+                .toList();
+        return found.stream()
+                .filter(source ->
+                        !source.endsWith("package-info.java") && tools.stream().noneMatch(source::startsWith))
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the directories in which the releases are recorded, the oldest first. Each name ends with a number. */
+    public static List<Path> releases() throws IOException {
+        try (Stream<Path> all = Files.list(ROOT.resolve("system-tests/compatibility/src/test/resources/released"))) {
+            return all.sorted(Comparator.comparingInt(
+                            directory -> Integer.parseInt(directory.toString().replaceFirst(".*\\D", ""))))
+                    .toList();
+        }
+    }
+
+    /** Returns the directory of the newest release. */
+    public static Path lastRelease() throws IOException {
+        List<Path> all = releases();
+        return all.get(all.size() - 1);
     }
 
     /** Returns the Java files of the tests of all modules. */

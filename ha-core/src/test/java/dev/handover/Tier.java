@@ -43,8 +43,11 @@ public final class Tier {
     /** Runs only with {@code -Pmatrix}: runs Kafka or RabbitMQ. */
     public static final String BROKERS = "brokers";
 
-    /** Runs only with {@code -Pmatrix}: needs a release before the last one. */
+    /** Runs only with {@code -Pmatrix}: opens the data of all releases, or is a slow upgrade from the last one. */
     public static final String OLD_RELEASES = "old-releases";
+
+    /** A test of the gate that builds or reads the last release, and so needs the git history. */
+    public static final String BUILT_RELEASE = "built-release";
 
     private Tier() {}
 

@@ -1,6 +1,6 @@
 package dev.handover.admin;
 
-import dev.handover.io.IoErrors;
+import dev.handover.io.internal.IoErrors;
 import dev.handover.replication.recovery.RecoveryRefusedException;
 import java.io.BufferedReader;
 import java.io.IOException;

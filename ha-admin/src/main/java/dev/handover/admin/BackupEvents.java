@@ -2,9 +2,9 @@ package dev.handover.admin;
 
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.ArchivedState;
 import dev.handover.archive.internal.cluster.ClusterBackup;
 import dev.handover.archive.internal.cluster.ClusterFolder;
+import dev.handover.archive.internal.reader.ArchivedState;
 import dev.handover.event.HaEvent.SwitchStep;
 import java.io.IOException;
 import java.io.StringReader;

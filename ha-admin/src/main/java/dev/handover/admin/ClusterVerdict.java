@@ -8,7 +8,6 @@ import dev.handover.Role;
 import dev.handover.admin.Nodes.Status;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Profile;
-import dev.handover.continuity.internal.profile.ProfileSources;
 import dev.handover.continuity.internal.risk.ClusterFacts;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
@@ -136,7 +135,7 @@ final class ClusterVerdict {
             blindSpots.add(new Problem(State.UNKNOWN, "The risks cannot be read", reason, "", "", ""));
         }
         ClusterFacts read =
-                records == null ? null : ProfileSources.of(records.profiles()).facts();
+                records == null ? null : records.profiles().internals().facts();
         ClusterFacts.Stored stored = read == null ? ClusterFacts.Stored.NONE : read.stored();
         ClusterFacts facts = ClusterFacts.of(
                 Environment.ofHolder(store).now(),

@@ -4,7 +4,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;
-import dev.handover.replication.protocol.Message.AdminVerb;
+import dev.handover.replication.protocol.internal.Message.AdminVerb;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

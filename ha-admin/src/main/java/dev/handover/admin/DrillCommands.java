@@ -8,7 +8,7 @@ import dev.handover.continuity.DrillReport;
 import dev.handover.continuity.DrillReport.Outcome;
 import dev.handover.coordination.Member;
 import dev.handover.internal.Environment;
-import dev.handover.replication.protocol.Message.AdminVerb;
+import dev.handover.replication.protocol.internal.Message.AdminVerb;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -5,7 +5,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.ConfigurationStore;
-import dev.handover.replication.protocol.Message.AdminVerb;
+import dev.handover.replication.protocol.internal.Message.AdminVerb;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.handover.admin;
 
-import dev.handover.io.IoErrors;
+import dev.handover.io.internal.IoErrors;
 import dev.handover.netty.TlsOptions;
 import dev.handover.netty.internal.Inquiry.Kind;
 import dev.handover.netty.internal.Inquiry.Reply;

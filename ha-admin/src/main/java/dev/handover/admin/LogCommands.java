@@ -1,9 +1,9 @@
 package dev.handover.admin;
 
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.recovery.SkippedEntries;
-import dev.handover.replication.storage.OfflineLog;
-import dev.handover.replication.storage.SnapshotInfo;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.recovery.internal.SkippedEntries;
+import dev.handover.replication.storage.internal.OfflineLog;
+import dev.handover.replication.storage.internal.SnapshotInfo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -1,8 +1,8 @@
 package dev.handover.admin;
 
-import dev.handover.io.IoErrors;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.storage.OfflineLog;
+import dev.handover.io.internal.IoErrors;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.storage.internal.OfflineLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitOption;

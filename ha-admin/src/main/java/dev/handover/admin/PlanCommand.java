@@ -12,7 +12,7 @@ import dev.handover.coordination.Member;
 import dev.handover.coordination.MemberAttributes;
 import dev.handover.internal.Environment;
 import dev.handover.replication.register.internal.GroupKind;
-import dev.handover.replication.voters.Voters;
+import dev.handover.replication.voters.internal.Voters;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

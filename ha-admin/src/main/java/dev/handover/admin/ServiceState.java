@@ -14,7 +14,7 @@ import dev.handover.ops.internal.overview.Questions;
 import dev.handover.ops.internal.overview.Row;
 import dev.handover.ops.internal.verdict.Finding;
 import dev.handover.replication.internal.questions.OpsChannel;
-import dev.handover.replication.protocol.Message.AdminVerb;
+import dev.handover.replication.protocol.internal.Message.AdminVerb;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -5,7 +5,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.admin.internal.text.Escapes;
 import dev.handover.coordination.Member;
-import dev.handover.replication.protocol.Message.AdminVerb;
+import dev.handover.replication.protocol.internal.Message.AdminVerb;
 import dev.handover.shared.internal.adapters.SessionKeys;
 import dev.handover.shared.internal.inspection.Item;
 import dev.handover.shared.internal.inspection.Page;

@@ -10,14 +10,13 @@ import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.election.zookeeper.ZooKeeperAccess;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.election.zookeeper.ZooKeeperTls;
-import dev.handover.election.zookeeper.internal.ZooKeeperInternals;
 import dev.handover.internal.Environment;
-import dev.handover.io.IoErrors;
+import dev.handover.io.internal.IoErrors;
 import dev.handover.replication.admin.VoterClient;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.internal.values.VotersAwayException;
-import dev.handover.replication.recovery.SkippedEntries;
 import dev.handover.replication.recovery.internal.RecoverLine;
+import dev.handover.replication.recovery.internal.SkippedEntries;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -121,7 +120,7 @@ final class Store {
 
     /** Adds the options of the only cluster, unless the default one exists. Returns whether that needs another path. */
     private static boolean choosesOther(ZooKeeperConfigurationStore store, Arguments arguments) throws IOException {
-        SortedMap<String, String> clusters = answer(ZooKeeperInternals.of(store).clusters(), store);
+        SortedMap<String, String> clusters = answer(store.internals().clusters(), store);
         boolean chooses = !arguments.has(CLUSTER) && !clusters.isEmpty() && !clusters.containsKey(DEFAULT_CLUSTER);
         if (chooses && clusters.size() > 1) {
             throw new IllegalArgumentException("--cluster is missing: choose one of " + clusters.keySet());
@@ -140,8 +139,7 @@ final class Store {
         if (!(store instanceof ZooKeeperConfigurationStore zooKeeper)) {
             return "";
         }
-        Set<String> all =
-                answer(ZooKeeperInternals.of(zooKeeper).clusters(), store).keySet();
+        Set<String> all = answer(zooKeeper.internals().clusters(), store).keySet();
         return all.isEmpty()
                 ? ". This ZooKeeper has no cluster; check the chroot"
                 : ". Its clusters are " + all + "; choose one with " + CLUSTER;
@@ -177,7 +175,7 @@ final class Store {
             return store;
         }
         try {
-            if (!answer(ZooKeeperInternals.of(client).adoptAccessList(), store) && mayBeNew) {
+            if (!answer(client.internals().adoptAccessList(), store) && mayBeNew) {
                 arguments.warn("ZooKeeper does not show the access list of this cluster. New znodes belong to this"
                         + " command's login, or are open to every client if it has none. If the nodes use another"
                         + " list, give it with --zookeeper-acl.");

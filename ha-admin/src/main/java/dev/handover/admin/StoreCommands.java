@@ -2,7 +2,7 @@ package dev.handover.admin;
 
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.replication.recovery.RecoveryRefusedException;
-import dev.handover.replication.recovery.StoreCopy;
+import dev.handover.replication.recovery.internal.StoreCopy;
 import java.io.IOException;
 import java.util.List;
 

@@ -11,8 +11,7 @@ import dev.handover.replication.internal.recover.RefusalException;
 import dev.handover.replication.internal.recover.RestoreRequest;
 import dev.handover.replication.internal.recover.TableRestore;
 import dev.handover.replication.internal.recover.TableRestore.GroupChange;
-import dev.handover.shared.CounterAmendment;
-import dev.handover.shared.SharedCleanup;
+import dev.handover.shared.SharedState;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.time.Instant;
@@ -74,7 +73,7 @@ final class TableRestoreCommand {
                 confirm(only);
                 restore.carryOut(
                         user,
-                        SharedCleanup::new,
+                        SharedState::restoreCleanup,
                         group -> new ArchiveProgress(
                                 group + ": restored", output, arguments.host().environment()));
             }
@@ -107,7 +106,7 @@ final class TableRestoreCommand {
                     store,
                     table,
                     group,
-                    new CounterAmendment(
+                    SharedState.counterAmendment(
                             counter, value, group.equals(SHARED), present -> checkRaise(present, counter, value)));
             new Operator(arguments).record(store, "counter set", output);
         } catch (RefusalException e) {

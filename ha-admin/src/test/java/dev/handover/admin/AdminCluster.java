@@ -8,7 +8,7 @@ import dev.handover.GroupId;
 import dev.handover.TestEnvironment;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveSettings;
-import dev.handover.archive.FileArchiveStore;
+import dev.handover.archive.internal.store.FileArchiveStore;
 import dev.handover.continuity.Profile;
 import dev.handover.guard.Guard;
 import dev.handover.ops.OpsModel;
@@ -207,7 +207,7 @@ final class AdminCluster implements AutoCloseable {
 
     /** Gives a node the clock that {@link #pass} moves. */
     HaNode.Builder byHand(HaNode.Builder builder) {
-        return dev.handover.replication.TestNodes.clock(
+        return dev.handover.testkit.internal.memory.TestNodes.clock(
                 builder, () -> TestEnvironment.current().currentTimeMillis() + aheadMillis.get());
     }
 

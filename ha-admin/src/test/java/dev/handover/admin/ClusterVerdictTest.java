@@ -10,7 +10,7 @@ import dev.handover.admin.Nodes.Status;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.ops.OpsVerdict;
-import dev.handover.replication.InMemoryConfigurationStore;
+import dev.handover.testkit.internal.memory.InMemoryConfigurationStore;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;

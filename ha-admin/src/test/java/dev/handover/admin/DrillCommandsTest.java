@@ -90,7 +90,7 @@ class DrillCommandsTest {
             cluster.withStore(List.of("--zookeeper", zooKeeper.connectString()))
                     .with(node -> node.drills(
                             DrillOptions.DEFAULTS.withSettle(Duration.ZERO).withSupervised(true)))
-                    .with(node -> dev.handover.replication.TestNodes.exit(node, () -> exit.complete(null)));
+                    .with(node -> dev.handover.testkit.internal.memory.TestNodes.exit(node, () -> exit.complete(null)));
             for (String name : List.of("a", "b", "c")) {
                 cluster.start(name);
                 cluster.awaitInSync();
@@ -100,7 +100,7 @@ class DrillCommandsTest {
             TestThread<Ran> drill = TestThread.call(() -> cluster.admin("drill --group g --kind " + kind));
             if (kind.equals("exit")) {
                 Await.get(exit);
-                dev.handover.replication.TestNodes.crash(cluster.node("a"));
+                dev.handover.testkit.internal.memory.TestNodes.crash(cluster.node("a"));
                 TestEnvironment.current().sleep(Duration.ofSeconds(2).toNanos()); // the supervisor's delay
                 cluster.start("a");
             }

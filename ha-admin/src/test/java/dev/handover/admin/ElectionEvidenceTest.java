@@ -3,8 +3,8 @@ package dev.handover.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.continuity.EvidenceKey;
-import dev.handover.evidence.Checkpoint;
-import dev.handover.evidence.RecordFile;
+import dev.handover.evidence.internal.Checkpoint;
+import dev.handover.evidence.internal.RecordFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPairGenerator;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.Tier;
-import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
+import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import dev.handover.leadership.Leadership;
 import dev.handover.replication.HaNode;
 import java.nio.file.Path;
@@ -88,7 +88,10 @@ class JobsOnZooKeeperTest extends JobsContract {
         cluster = "default";
         HaNode old = leading();
 
-        path = store -> store.clusterOfApplication("shop");
+        path = store -> {
+            store.internals().isNamedByApplication = true;
+            return store.cluster("shop");
+        };
         HaNode renamed = start();
         renamed.leadership("billing");
         String refusal = Await.value(

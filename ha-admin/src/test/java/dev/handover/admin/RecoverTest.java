@@ -11,7 +11,7 @@ import dev.handover.leadership.Leadership;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.Simulated;
 import dev.handover.replication.SimulatedTests;
-import dev.handover.replication.storage.StoppedVoter;
+import dev.handover.replication.storage.internal.StoppedVoter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

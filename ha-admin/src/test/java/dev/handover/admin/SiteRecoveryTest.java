@@ -8,7 +8,7 @@ import dev.handover.Tier;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.Simulated;
 import dev.handover.replication.SimulatedTests;
-import dev.handover.replication.site.Turns;
+import dev.handover.replication.site.internal.Turns;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

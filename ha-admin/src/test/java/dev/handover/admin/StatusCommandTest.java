@@ -64,7 +64,7 @@ class StatusCommandTest {
                 Await.get(session.membership().announce(member));
             }
         }
-        dev.handover.replication.TestNodes.crash(node);
+        dev.handover.testkit.internal.memory.TestNodes.crash(node);
     }
 
     private Ran status(String... more) {

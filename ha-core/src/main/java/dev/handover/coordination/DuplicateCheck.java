@@ -13,7 +13,7 @@ public interface DuplicateCheck {
 
     /**
      * Completes if the node may be announced in the place of that process, with which it has no group in common. Fails
-     * with a {@link NodeIdInUseException} if this would disturb a running application, and with another exception if
+     * with a {@code NodeIdInUseException} if this would disturb a running application, and with another exception if
      * that is not known yet.
      */
     default CompletableFuture<Void> mayReplace(Member other) {

@@ -19,7 +19,7 @@ public interface Membership {
      * this node under the same id before. The default does not check this.
      *
      * @param check is asked about another process that is announced under this id
-     * @return completes when the announcement is visible to others for the first time; fails with a {@link
+     * @return completes when the announcement is visible to others for the first time; fails with a {@code
      *     NodeIdInUseException} if the other process runs and has a group in common with this node, or if the check
      *     does not allow its replacement. The node is then not announced. While another process runs, a node without
      *     groups is not announced, and the future waits

@@ -3,7 +3,7 @@ package dev.handover.event;
 import dev.handover.Registration;
 import dev.handover.internal.Environment;
 import dev.handover.internal.ManagedThread;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -57,7 +57,7 @@ public final class EventBus implements AutoCloseable {
     }
 
     /**
-     * Creates a bus with a thread of this environment. For the modules of Handover.
+     * Creates a bus with a thread of this environment. Not for applications.
      *
      * @hidden
      */

@@ -2,7 +2,7 @@ package dev.handover.fencing;
 
 import dev.handover.guard.ServiceStatus;
 import dev.handover.guard.ServiceStatus.State;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.Executor;

@@ -1,6 +1,6 @@
 package dev.handover.fencing;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

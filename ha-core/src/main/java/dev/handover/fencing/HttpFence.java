@@ -1,7 +1,7 @@
 package dev.handover.fencing;
 
 import dev.handover.FencedException;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@ import dev.handover.OutcomeUnknownException;
 import dev.handover.guard.Guard;
 import dev.handover.guard.ServiceStatus;
 import dev.handover.internal.RefusedEpoch;
-import dev.handover.timing.Timers;
+import dev.handover.internal.Timers;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;

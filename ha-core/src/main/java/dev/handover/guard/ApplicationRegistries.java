@@ -1,7 +1,6 @@
 package dev.handover.guard;
 
-import dev.handover.logging.Loggers;
-import dev.handover.logging.internal.Libraries;
+import dev.handover.logging.internal.Loggers;
 import io.github.resilience4j.bulkhead.Bulkhead;
 import io.github.resilience4j.bulkhead.BulkheadRegistry;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
@@ -9,7 +8,6 @@ import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.github.resilience4j.core.ContextPropagator;
 import io.github.resilience4j.core.Registry;
-import io.github.resilience4j.core.functions.Either;
 import io.github.resilience4j.ratelimiter.RateLimiter;
 import io.github.resilience4j.ratelimiter.RateLimiterRegistry;
 import io.github.resilience4j.retry.Retry;
@@ -22,7 +20,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -53,16 +50,6 @@ final class ApplicationRegistries {
         this.retries = retries;
         this.rateLimiters = rateLimiters;
         this.propagators = List.copyOf(propagators);
-    }
-
-    /** Refuses Resilience4j 1, whose methods have other types. Each of its artifacts can have another version. */
-    static void checkVersion() {
-        Supplier<?> use = () -> List.of(
-                Either.class,
-                CircuitBreakerRegistry.ofDefaults().getAllCircuitBreakers(),
-                BulkheadRegistry.ofDefaults().getAllBulkheads(),
-                RetryRegistry.ofDefaults().getAllRetries());
-        Libraries.require("Resilience4j 2.2", "io.github.resilience4j", use);
     }
 
     @Nullable

@@ -1,6 +1,7 @@
 package dev.handover.guard;
 
-import dev.handover.logging.Loggers;
+import dev.handover.guard.internal.ReactiveAttempt;
+import dev.handover.logging.internal.Loggers;
 import io.github.resilience4j.bulkhead.Bulkhead;
 import io.github.resilience4j.retry.Retry;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package dev.handover.guard;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.ratelimiter.RequestNotPermitted;
 import java.util.concurrent.TimeUnit;

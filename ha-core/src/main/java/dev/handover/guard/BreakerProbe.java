@@ -1,8 +1,8 @@
 package dev.handover.guard;
 
 import dev.handover.guard.ServiceStatus.State;
-import dev.handover.logging.Loggers;
-import dev.handover.timing.Timers;
+import dev.handover.internal.Timers;
+import dev.handover.logging.internal.Loggers;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,6 +1,6 @@
 package dev.handover.guard;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import io.github.resilience4j.bulkhead.BulkheadConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.core.functions.Either;

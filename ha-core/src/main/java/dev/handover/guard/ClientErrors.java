@@ -1,6 +1,6 @@
 package dev.handover.guard;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.lang.reflect.Method;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.handover.guard;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package dev.handover.guard;
 
-import dev.handover.FencedException;
+import dev.handover.guard.internal.GuardInternals;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -10,18 +10,12 @@ import org.jspecify.annotations.Nullable;
 final class Fallbacks {
     private Fallbacks() {}
 
-    /** Returns whether a fallback may hide this failure. One that orders the caller to stop must reach it. */
-    static boolean cover(Throwable failure) {
-        return failure instanceof Exception
-                && !(failure instanceof InterruptedException || failure instanceof FencedException);
-    }
-
     /** Returns the result of the call, or else of the fallback. Cancelling it cancels the call, without a fallback. */
     static <T extends @Nullable Object> CompletableFuture<T> recover(
             ApplicationLayers shared, CompletableFuture<T> call, Function<Exception, CompletionStage<T>> fallback) {
         CallerContext caller = CallerContext.capture(shared.propagators());
         CompletableFuture<T> result = new CompletableFuture<>();
-        call.exceptionallyCompose(failure -> cover(failure) && !result.isDone()
+        call.exceptionallyCompose(failure -> GuardInternals.allowsFallback(failure) && !result.isDone()
                         ? caller.get(() -> fallback.apply((Exception) failure))
                         : call)
                 .whenComplete((value, failure) -> {

@@ -1,6 +1,8 @@
 package dev.handover.guard;
 
 import dev.handover.FencedException;
+import dev.handover.guard.internal.GuardInternals;
+import dev.handover.guard.internal.RegistryInternals;
 import io.github.resilience4j.bulkhead.Bulkhead;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.retry.Retry;
@@ -82,7 +84,7 @@ public final class Guard {
 
     /** Returns a builder for a guard with this name and safe defaults. */
     public static GuardBuilder named(String name) {
-        ApplicationRegistries.checkVersion();
+        RegistryInternals.checkVersion();
         return new GuardBuilder(name);
     }
 
@@ -366,6 +368,15 @@ public final class Guard {
     /** Returns how many retries were not made because the retry budget was used up. */
     public long retriesRefused() {
         return layers.unaffordable.sum();
+    }
+
+    /**
+     * Returns what the adapters of frameworks need of this guard. Not for applications.
+     *
+     * @hidden
+     */
+    public GuardInternals internals() {
+        return new AdaptedGuard(this);
     }
 
     Layers layers() {

@@ -1,5 +1,6 @@
 package dev.handover.guard;
 
+import dev.handover.guard.internal.RegistryInternals;
 import io.github.resilience4j.bulkhead.BulkheadRegistry;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.github.resilience4j.core.ContextPropagator;
@@ -34,6 +35,7 @@ public final class GuardRegistry {
     private final List<AutoCloseable> groups = new CopyOnWriteArrayList<>();
 
     final ApplicationRegistries application;
+    private final RegistryInternals internals;
 
     private GuardRegistry(
             @Nullable CircuitBreakerRegistry circuitBreakers,
@@ -49,6 +51,7 @@ public final class GuardRegistry {
                 retries != null ? retries : this.retries,
                 rateLimiters != null ? rateLimiters : RateLimiterRegistry.ofDefaults(),
                 propagators);
+        internals = new RegistryInternals(application.circuitBreakers, application::hasRetry);
     }
 
     /** Returns an empty registry. */
@@ -97,6 +100,15 @@ public final class GuardRegistry {
         Guard guard = build.get();
         guards.put(name, guard);
         return guard;
+    }
+
+    /**
+     * Returns what adapters and the switches of breakers need of this registry. Not for applications.
+     *
+     * @hidden
+     */
+    public RegistryInternals internals() {
+        return internals;
     }
 
     /** Returns the guard of this name; empty if there is none. */

@@ -1,6 +1,6 @@
 package dev.handover.guard;
 
-import dev.handover.timing.Timers;
+import dev.handover.internal.Timers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;

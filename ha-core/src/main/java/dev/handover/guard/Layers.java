@@ -4,7 +4,7 @@ import dev.handover.FencedException;
 import dev.handover.HandoverException;
 import dev.handover.guard.internal.BreakerSwitch;
 import dev.handover.guard.internal.ForcedBreakers;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import io.github.resilience4j.bulkhead.Bulkhead;
 import io.github.resilience4j.bulkhead.BulkheadFullException;
 import io.github.resilience4j.circuitbreaker.CallNotPermittedException;

@@ -1,6 +1,6 @@
 package dev.handover.guard;
 
-import dev.handover.timing.Timers;
+import dev.handover.internal.Timers;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import java.time.Clock;
 import java.time.Instant;

@@ -3,7 +3,7 @@ package dev.handover.internal;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;

@@ -50,6 +50,6 @@ public interface ManagedThread {
     /** Returns where the thread is; empty if that is not known. */
     StackTraceElement[] stackTrace();
 
-    /** Returns whether the thread has called {@link System#exit}, see {@link dev.handover.io.SystemExit}. */
+    /** Returns whether the thread has called {@link System#exit}, see {@link dev.handover.io.internal.SystemExit}. */
     boolean isInSystemExit();
 }

@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The timers of an {@link Environment}. Tasks may block; {@link dev.handover.timing.Timers} has the contract. */
+/** The timers of an {@link Environment}. Tasks may block; {@link dev.handover.internal.Timers} has the contract. */
 public interface Scheduler extends Executor {
 
     /** Runs the task after the delay. */

@@ -1,7 +1,6 @@
 package dev.handover.internal;
 
 import dev.handover.Registration;
-import dev.handover.timing.Timers;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;

@@ -1,7 +1,6 @@
 package dev.handover.internal;
 
 import dev.handover.Registration;
-import dev.handover.timing.Timers;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

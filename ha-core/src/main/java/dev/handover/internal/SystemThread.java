@@ -1,6 +1,6 @@
 package dev.handover.internal;
 
-import dev.handover.io.SystemExit;
+import dev.handover.io.internal.SystemExit;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 

@@ -10,7 +10,7 @@ public interface LeaderTask {
      * writes to.
      *
      * @throws Exception is logged, as is an {@link Error}, and the task is started again later if this process still
-     *     leads; {@link LeaderTaskRunner} says when, and when the leadership goes to another candidate instead
+     *     leads; {@code LeaderTaskRunner} says when, and when the leadership goes to another candidate instead
      */
     void run(Leadership.Leading leading) throws Exception;
 }

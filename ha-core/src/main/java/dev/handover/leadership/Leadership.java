@@ -1,5 +1,6 @@
 package dev.handover.leadership;
 
+import dev.handover.leadership.internal.LeaderTaskRunner;
 import java.time.Instant;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;

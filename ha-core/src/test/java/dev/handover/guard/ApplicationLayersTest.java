@@ -3,6 +3,7 @@ package dev.handover.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.guard.internal.ReactiveAttempt;
 import io.github.resilience4j.bulkhead.BulkheadConfig;
 import io.github.resilience4j.bulkhead.BulkheadRegistry;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
@@ -125,7 +126,7 @@ class ApplicationLayersTest {
                 .build();
         CompletableFuture<Object> result = guard.stage(() -> new ReactiveAttempt() {
             @Override
-            protected void subscribe(Runnable onElement) {
+            public void subscribe(Runnable onElement) {
                 for (int i = 0; i < 5; i++) {
                     time.advance(Duration.ofMillis(700));
                     onElement.run();

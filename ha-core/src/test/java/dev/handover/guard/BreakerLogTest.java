@@ -82,7 +82,7 @@ class BreakerLogTest {
         breaker.getEventPublisher().onCallNotPermitted(event -> switchOpen(guard));
 
         assertThatThrownBy(() -> guard.run(() -> {})).hasMessageContaining("switched open by an operator");
-        assertThat(GuardAdapters.refusedWithoutSwitch(guard)).isZero();
+        assertThat(guard.internals().refusedWithoutSwitch()).isZero();
         assertThat(lines()).isEmpty();
     }
 

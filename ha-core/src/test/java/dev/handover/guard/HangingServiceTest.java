@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
+import dev.handover.guard.internal.ReactiveAttempt;
 import io.github.resilience4j.bulkhead.BulkheadConfig;
 import io.github.resilience4j.bulkhead.BulkheadRegistry;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
@@ -327,7 +328,7 @@ class HangingServiceTest {
         AtomicInteger meanwhile = new AtomicInteger();
         guard.stage(() -> new ReactiveAttempt() {
             @Override
-            protected void subscribe(Runnable onElement) {
+            public void subscribe(Runnable onElement) {
                 time.advance(LIMIT);
                 meanwhile.set(guard.status().givenUp());
             }

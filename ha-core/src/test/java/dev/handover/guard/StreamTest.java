@@ -3,6 +3,7 @@ package dev.handover.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.guard.internal.ReactiveAttempt;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.timelimiter.TimeLimiterConfig;
 import io.github.resilience4j.timelimiter.TimeLimiterRegistry;
@@ -30,12 +31,12 @@ class StreamTest {
         }
 
         @Override
-        protected boolean isStream() {
+        public boolean isStream() {
             return true;
         }
 
         @Override
-        protected void subscribe(Runnable task) {
+        public void subscribe(Runnable task) {
             onElement = task;
         }
 

@@ -112,7 +112,7 @@ class SwitchedBreakerTest {
         breaker.reset();
 
         assertThat(guard.status().refusedOpen()).isEqualTo(3);
-        assertThat(GuardAdapters.refusedWithoutSwitch(guard)).isOne();
+        assertThat(guard.internals().refusedWithoutSwitch()).isOne();
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.handover.guard;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import dev.handover.guard.internal.ReactiveAttempt;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ final class Traffic {
             if (route.elements > 0) {
                 return new ReactiveAttempt() {
                     @Override
-                    protected void subscribe(Runnable onElement) {
+                    public void subscribe(Runnable onElement) {
                         requested(Long.MAX_VALUE);
                         answer(time, this, () -> {
                             onElement.run();

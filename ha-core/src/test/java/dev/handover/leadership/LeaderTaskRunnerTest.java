@@ -7,6 +7,7 @@ import dev.handover.Await;
 import dev.handover.Registration;
 import dev.handover.Tier;
 import dev.handover.TransferRefusedException;
+import dev.handover.leadership.internal.LeaderTaskRunner;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.handover.election;
 
 import dev.handover.Registration;
-import dev.handover.election.zookeeper.OpenZnodes;
+import dev.handover.election.zookeeper.internal.OpenZnodes;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.handover.election;
 
-import dev.handover.evidence.Checkpoint;
-import dev.handover.evidence.EvidenceSigner;
-import dev.handover.evidence.RecordFile;
-import dev.handover.evidence.SignedCheckpoint;
-import dev.handover.io.IoErrors;
+import dev.handover.evidence.internal.Checkpoint;
+import dev.handover.evidence.internal.EvidenceSigner;
+import dev.handover.evidence.internal.RecordFile;
+import dev.handover.evidence.internal.SignedCheckpoint;
 import dev.handover.io.internal.FileSystemRules;
-import dev.handover.logging.Loggers;
+import dev.handover.io.internal.IoErrors;
+import dev.handover.logging.internal.Loggers;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

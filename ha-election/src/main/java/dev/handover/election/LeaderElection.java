@@ -1,16 +1,16 @@
 package dev.handover.election;
 
 import dev.handover.Registration;
-import dev.handover.election.zookeeper.ConnectStrings;
-import dev.handover.election.zookeeper.CuratorSettings;
 import dev.handover.election.zookeeper.ZooKeeperAccess;
 import dev.handover.election.zookeeper.ZooKeeperTls;
-import dev.handover.evidence.EvidenceSigner;
+import dev.handover.election.zookeeper.internal.ConnectStrings;
+import dev.handover.election.zookeeper.internal.CuratorSettings;
+import dev.handover.evidence.internal.EvidenceSigner;
 import dev.handover.io.internal.Addresses;
 import dev.handover.leadership.LeaderTask;
-import dev.handover.leadership.LeaderTaskRunner;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.Pausable;
+import dev.handover.leadership.internal.LeaderTaskRunner;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.handover.election;
 
 import dev.handover.TransferRefusedException;
-import dev.handover.timing.Timers;
+import dev.handover.internal.Timers;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

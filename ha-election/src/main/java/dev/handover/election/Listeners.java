@@ -2,7 +2,7 @@ package dev.handover.election;
 
 import dev.handover.Registration;
 import dev.handover.leadership.Leadership;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;

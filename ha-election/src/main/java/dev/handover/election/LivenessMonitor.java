@@ -1,6 +1,6 @@
 package dev.handover.election;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.handover.election;
 
-import dev.handover.io.IoErrors;
-import dev.handover.io.OpenFiles;
-import dev.handover.logging.Loggers;
+import dev.handover.io.internal.IoErrors;
+import dev.handover.io.internal.OpenFiles;
+import dev.handover.logging.internal.Loggers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

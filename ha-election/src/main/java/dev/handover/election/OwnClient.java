@@ -1,8 +1,8 @@
 package dev.handover.election;
 
-import dev.handover.election.zookeeper.QuietZooKeeperFactory;
 import dev.handover.election.zookeeper.ZooKeeperAccess;
 import dev.handover.election.zookeeper.ZooKeeperTls;
+import dev.handover.election.zookeeper.internal.QuietZooKeeperFactory;
 import dev.handover.logging.internal.Libraries;
 import java.io.IOException;
 import java.time.Duration;

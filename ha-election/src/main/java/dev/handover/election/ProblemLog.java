@@ -1,6 +1,6 @@
 package dev.handover.election;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

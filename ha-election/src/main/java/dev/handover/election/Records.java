@@ -1,7 +1,7 @@
 package dev.handover.election;
 
-import dev.handover.election.zookeeper.Content;
-import dev.handover.election.zookeeper.MalformedContentException;
+import dev.handover.election.zookeeper.internal.Content;
+import dev.handover.election.zookeeper.internal.MalformedContentException;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.UUID;

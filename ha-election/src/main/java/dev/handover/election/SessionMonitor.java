@@ -1,6 +1,6 @@
 package dev.handover.election;
 
-import dev.handover.election.zookeeper.ConnectionProbe;
+import dev.handover.election.zookeeper.internal.ConnectionProbe;
 import java.util.function.Consumer;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.state.ConnectionState;

@@ -1,7 +1,7 @@
 package dev.handover.election;
 
 import dev.handover.leadership.LeaderTask;
-import dev.handover.leadership.LeaderTaskRunner;
+import dev.handover.leadership.internal.LeaderTaskRunner;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package dev.handover.election;
 
-import dev.handover.election.zookeeper.MalformedContentException;
+import dev.handover.election.zookeeper.internal.MalformedContentException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -7,14 +7,15 @@ import static org.springframework.aot.hint.predicate.RuntimeHintsPredicates.reso
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.fencing.InMemoryFence;
 import dev.handover.ops.OpsPage;
-import dev.handover.replication.InMemoryConfigurationStore;
-import dev.handover.replication.InMemoryNetwork;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.transport.Transport;
 import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
+import dev.handover.spring.internal.HandoverActuatorAutoConfiguration;
 import dev.handover.spring.internal.properties.GuardProperties;
 import dev.handover.spring.internal.properties.HandoverProperties;
+import dev.handover.testkit.internal.memory.InMemoryConfigurationStore;
+import dev.handover.testkit.internal.memory.InMemoryNetwork;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.time.Duration;

@@ -9,12 +9,11 @@ import dev.handover.GroupId;
 import dev.handover.Tier;
 import dev.handover.replication.Command;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.NodeFaults;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
+import dev.handover.replication.internal.NodeFaults;
 import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
-import dev.handover.shared.internal.adapters.SharedAccess;
 import dev.handover.spring.internal.lifecycle.ArchiveRehearsal;
 import dev.handover.spring.internal.lifecycle.TestContextMark;
 import java.io.IOException;
@@ -194,12 +193,12 @@ class DatabaseApplicationIT {
         ConfigurableApplicationContext next = start(settings);
 
         awaitReady(next);
-        assertThat(SharedAccess.of(next.getBean(SharedState.class)).awaitsRestart())
-                .isTrue();
+        assertThat(next.getBean(SharedState.class).internals().awaitsRestart()).isTrue();
     }
 
     private static int copies(ConfigurableApplicationContext instance) {
-        return SharedAccess.of(instance.getBean(SharedState.class))
+        return instance.getBean(SharedState.class)
+                .internals()
                 .log()
                 .status()
                 .configuration()

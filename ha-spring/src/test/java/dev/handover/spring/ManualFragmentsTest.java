@@ -103,8 +103,8 @@ class ManualFragmentsTest {
             "new HandoverMetrics",
             "assertThat(registry.getMeters()).isNotEmpty();");
 
-    /** What the blocks take for granted. Variables without a value are for blocks that are only compiled. */
-    private static final String GIVEN =
+    /** The imports that blocks leave out. */
+    static final String IMPORTS =
             """
             import static org.assertj.core.api.Assertions.assertThat;
             import dev.handover.*;
@@ -126,7 +126,11 @@ class ManualFragmentsTest {
             import java.util.List;
             import java.util.concurrent.*;
             import org.springframework.jdbc.datasource.DriverManagerDataSource;
+            """;
 
+    /** What the blocks take for granted. Variables without a value are for blocks that are only compiled. */
+    static final String GIVEN =
+            """
             public class Fragments {
                 static class Client {
                     int stock(String item) { return 7; }
@@ -177,7 +181,10 @@ class ManualFragmentsTest {
     }
 
     private static List<String> blocks(String page) throws IOException {
-        String text = ProjectFiles.page(page);
+        return blocksOf(ProjectFiles.page(page));
+    }
+
+    static List<String> blocksOf(String text) {
         List<String> blocks = new ArrayList<>();
         FENCED.matcher(text).results().forEach(block -> blocks.add(block.group(1)));
         INDENTED.matcher(ANY_FENCE.matcher(text).replaceAll("code"))
@@ -209,7 +216,7 @@ class ManualFragmentsTest {
             imports.append(parts.get(true));
             methods.append("public void run%d() throws Exception {%n%s%n%s}%n".formatted(i, parts.get(false), check));
         }
-        classes = PageSource.compile(directory, "Fragments.java", imports + GIVEN + methods + "}");
+        classes = PageSource.compile(directory, "Fragments.java", imports + IMPORTS + GIVEN + methods + "}");
     }
 
     @Test

@@ -1,8 +1,8 @@
 package dev.handover.jmh;
 
 import dev.handover.netty.NettyTransport;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.lang.invoke.MethodHandle;

@@ -1,7 +1,7 @@
 package dev.handover.jmh;
 
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.Proposal;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.Proposal;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;

@@ -2,9 +2,9 @@ package dev.handover.jmh;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.storage.SegmentedLog;
+import dev.handover.replication.protocol.internal.LogEntry;
 import dev.handover.replication.storage.StorageOptions;
+import dev.handover.replication.storage.internal.SegmentedLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package dev.handover.jmh;
 
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.Sessions;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.Sessions;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.openjdk.jmh.annotations.Benchmark;

@@ -1,6 +1,6 @@
 package dev.handover.guard.internal;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;

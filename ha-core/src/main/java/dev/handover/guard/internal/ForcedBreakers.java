@@ -1,7 +1,6 @@
 package dev.handover.guard.internal;
 
 import dev.handover.guard.Guard;
-import dev.handover.guard.GuardAdapters;
 import dev.handover.guard.GuardRegistry;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker.State;
@@ -25,24 +24,11 @@ public final class ForcedBreakers {
     /** One for the process, because several registries, or a node and its successor, can share a breaker. */
     private static final Map<CircuitBreaker, Forced> FORCED = Collections.synchronizedMap(new WeakHashMap<>());
 
-    /** Kept here, because a registry is public API. */
-    private static final Map<GuardRegistry, Obeyed> OBEYED = Collections.synchronizedMap(new WeakHashMap<>());
-
     private ForcedBreakers() {}
-
-    /** The switches of a registry by name, and the group of each breaker, also of those that have left the registry. */
-    private static final class Obeyed {
-        volatile Map<String, BreakerSwitch> switches = Map.of();
-        final Map<CircuitBreaker, String> groups = Collections.synchronizedMap(new WeakHashMap<>());
-    }
-
-    private static Obeyed obeyed(GuardRegistry registry) {
-        return OBEYED.computeIfAbsent(registry, any -> new Obeyed());
-    }
 
     /** Returns what gives the present switch of a guard, with one volatile read. */
     public static Supplier<@Nullable BreakerSwitch> switchOf(GuardRegistry registry, String name, String group) {
-        Obeyed obeyed = obeyed(registry);
+        RegistryInternals obeyed = registry.internals();
         return () -> BreakerSwitch.find(obeyed.switches, name, group);
     }
 
@@ -81,10 +67,11 @@ public final class ForcedBreakers {
     /** Lets later breakers obey before their first call. The application's registry then keeps this one in memory. */
     public static void followNewBreakers(GuardRegistry registry) {
         Consumer<CircuitBreaker> follow = breaker -> {
-            obeyed(registry).groups.putIfAbsent(breaker, "");
-            set(breaker, "", obeyed(registry).switches);
+            registry.internals().groups.putIfAbsent(breaker, "");
+            set(breaker, "", registry.internals().switches);
         };
-        GuardAdapters.applicationBreakers(registry)
+        registry.internals()
+                .breakers
                 .getEventPublisher()
                 .onEntryAdded(event -> follow.accept(event.getAddedEntry()))
                 .onEntryReplaced(event -> follow.accept(event.getNewEntry()));
@@ -94,30 +81,33 @@ public final class ForcedBreakers {
     public static void apply(Collection<GuardRegistry> registries, Map<String, BreakerSwitch> switches) {
         Map<CircuitBreaker, String> groups = new HashMap<>();
         for (GuardRegistry registry : registries) {
-            Obeyed obeyed = obeyed(registry);
+            RegistryInternals obeyed = registry.internals();
             // A guard whose breaker is forced open without a switch counts as down. So a switch ends after its state.
             Map<String, BreakerSwitch> both = new HashMap<>(obeyed.switches);
             both.putAll(switches);
             obeyed.switches = both;
-            GuardAdapters.applicationBreakers(registry)
+            registry.internals()
+                    .breakers
                     .getAllCircuitBreakers()
                     .forEach(breaker -> obeyed.groups.putIfAbsent(breaker, ""));
             for (Guard guard : registry.guards()) {
-                guard.circuitBreaker().ifPresent(breaker -> obeyed.groups.put(breaker, GuardAdapters.group(guard)));
+                guard.circuitBreaker()
+                        .ifPresent(breaker ->
+                                obeyed.groups.put(breaker, guard.internals().group()));
             }
             obeyed.groups.forEach((breaker, group) -> groups.merge(breaker, group, (a, b) -> a.isEmpty() ? b : a));
         }
         groups.forEach((breaker, group) -> set(breaker, group, switches));
-        registries.forEach(registry -> obeyed(registry).switches = switches);
+        registries.forEach(registry -> registry.internals().switches = switches);
     }
 
     /** Ends one switch of a closed node, except in registries in which a later node has replaced it. */
     public static synchronized void end(List<GuardRegistry> registries, BreakerSwitch ended) {
         List<GuardRegistry> obeying = registries.stream()
-                .filter(registry -> obeyed(registry).switches.containsValue(ended))
+                .filter(registry -> registry.internals().switches.containsValue(ended))
                 .toList();
         Map<String, BreakerSwitch> rest = new HashMap<>();
-        obeying.forEach(registry -> rest.putAll(obeyed(registry).switches));
+        obeying.forEach(registry -> rest.putAll(registry.internals().switches));
         rest.remove(ended.name());
         apply(obeying, rest);
     }
@@ -133,9 +123,9 @@ public final class ForcedBreakers {
     /** Returns the names of the guards, groups of endpoints and the application's own breakers. One may be empty. */
     public static Set<String> names(GuardRegistry registry) {
         Set<String> names = new TreeSet<>();
-        GuardAdapters.applicationBreakers(registry).getAllCircuitBreakers().forEach(one -> names.add(one.getName()));
+        registry.internals().breakers.getAllCircuitBreakers().forEach(one -> names.add(one.getName()));
         for (Guard guard : registry.guards()) {
-            Collections.addAll(names, guard.name(), GuardAdapters.group(guard));
+            Collections.addAll(names, guard.name(), guard.internals().group());
         }
         return names;
     }

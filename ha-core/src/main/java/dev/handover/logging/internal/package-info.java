@@ -1,4 +1,7 @@
-/** Internal: prepares error texts for being stored and shown. No release promises this package. */
+/**
+ * Internal: loggers that write each message on one line, and error texts that can be stored and shown. No release
+ * promises this package.
+ */
 @NullMarked
 package dev.handover.logging.internal;
 

@@ -2,7 +2,7 @@ package dev.handover.logging.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.io.IoErrors;
+import dev.handover.io.internal.IoErrors;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -2,6 +2,8 @@ package dev.handover.election.zookeeper;
 
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
+import dev.handover.election.zookeeper.internal.Content;
+import dev.handover.election.zookeeper.internal.MalformedContentException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;

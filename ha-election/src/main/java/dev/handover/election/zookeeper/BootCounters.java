@@ -3,6 +3,7 @@ package dev.handover.election.zookeeper;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
+import dev.handover.election.zookeeper.internal.MalformedContentException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

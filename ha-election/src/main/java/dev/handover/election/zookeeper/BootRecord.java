@@ -1,5 +1,7 @@
 package dev.handover.election.zookeeper;
 
+import dev.handover.election.zookeeper.internal.Content;
+import dev.handover.election.zookeeper.internal.MalformedContentException;
 import java.util.UUID;
 
 /**

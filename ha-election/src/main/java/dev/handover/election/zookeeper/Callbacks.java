@@ -1,6 +1,6 @@
 package dev.handover.election.zookeeper;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;

@@ -1,7 +1,7 @@
 package dev.handover.election.zookeeper;
 
 import dev.handover.Expiring.Expiry;
-import dev.handover.io.IoErrors;
+import dev.handover.io.internal.IoErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,6 +4,8 @@ import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.StoreRefusedException;
+import dev.handover.election.zookeeper.internal.Content;
+import dev.handover.election.zookeeper.internal.MalformedContentException;
 import java.util.List;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;

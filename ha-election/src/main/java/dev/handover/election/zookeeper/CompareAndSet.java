@@ -2,6 +2,7 @@ package dev.handover.election.zookeeper;
 
 import static dev.handover.coordination.ConfigurationStore.NOT_EXISTING;
 
+import dev.handover.election.zookeeper.internal.MalformedContentException;
 import java.util.Arrays;
 import org.apache.zookeeper.AsyncCallback;
 import org.apache.zookeeper.CreateMode;

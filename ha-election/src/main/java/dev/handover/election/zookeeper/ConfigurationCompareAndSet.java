@@ -5,6 +5,7 @@ import static dev.handover.coordination.ConfigurationStore.NOT_EXISTING;
 import dev.handover.Configuration;
 import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.VersionedConfiguration;
+import dev.handover.election.zookeeper.internal.MalformedContentException;
 import org.jspecify.annotations.Nullable;
 
 /** {@link CompareAndSet} of a group's configuration. */

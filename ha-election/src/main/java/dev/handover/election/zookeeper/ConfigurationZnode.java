@@ -3,6 +3,8 @@ package dev.handover.election.zookeeper;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
+import dev.handover.election.zookeeper.internal.Content;
+import dev.handover.election.zookeeper.internal.MalformedContentException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

@@ -1,7 +1,8 @@
 package dev.handover.election.zookeeper;
 
 import dev.handover.Registration;
-import dev.handover.logging.Loggers;
+import dev.handover.election.zookeeper.internal.MalformedContentException;
+import dev.handover.logging.internal.Loggers;
 import java.util.function.Consumer;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.WatchedEvent;

@@ -1,5 +1,6 @@
 package dev.handover.election.zookeeper;
 
+import dev.handover.election.zookeeper.internal.MalformedContentException;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,7 @@
 package dev.handover.election.zookeeper;
 
-import dev.handover.logging.Loggers;
+import dev.handover.election.zookeeper.internal.ConnectStrings;
+import dev.handover.logging.internal.Loggers;
 import java.nio.charset.StandardCharsets;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package dev.handover.election.zookeeper;
 
 import dev.handover.coordination.RecordStore;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

@@ -2,6 +2,7 @@ package dev.handover.election.zookeeper;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.election.zookeeper.internal.MalformedContentException;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;

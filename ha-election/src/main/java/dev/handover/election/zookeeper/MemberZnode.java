@@ -3,6 +3,8 @@ package dev.handover.election.zookeeper;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.coordination.Member;
+import dev.handover.election.zookeeper.internal.Content;
+import dev.handover.election.zookeeper.internal.MalformedContentException;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;

@@ -1,5 +1,6 @@
 package dev.handover.election.zookeeper;
 
+import dev.handover.election.zookeeper.internal.MalformedContentException;
 import java.util.Optional;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooKeeper;

@@ -3,6 +3,7 @@ package dev.handover.election.zookeeper;
 import dev.handover.GroupId;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.election.zookeeper.internal.MalformedContentException;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.apache.zookeeper.CreateMode;

@@ -1,12 +1,13 @@
 package dev.handover.election.zookeeper;
 
+import dev.handover.election.zookeeper.internal.AccessLists;
+import dev.handover.election.zookeeper.internal.CuratorSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.curator.framework.AuthInfo;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.data.ACL;
-import org.apache.zookeeper.data.Id;
 
 /**
  * Says how this process authenticates itself to ZooKeeper, and which clients may use the znodes that it creates:
@@ -26,12 +27,21 @@ public final class ZooKeeperAccess {
     /** No credentials, and znodes that are open to every client of ZooKeeper: the default. */
     public static final ZooKeeperAccess OPEN = new ZooKeeperAccess(List.of(), ZooDefs.Ids.OPEN_ACL_UNSAFE);
 
-    private static final String PERMISSIONS = "rwcda"; // in the order of ZooKeeper's bits
+    // in the order of ZooKeeper's bits
 
     private final List<AuthInfo> credentials;
     private final List<ACL> acl;
 
-    ZooKeeperAccess(List<AuthInfo> credentials, List<ACL> acl) {
+    /**
+     * Creates the access of a Curator client. Not for applications.
+     *
+     * @hidden
+     */
+    public ZooKeeperAccess(CuratorSettings.Access copied) {
+        this(copied.credentials(), copied.acl());
+    }
+
+    private ZooKeeperAccess(List<AuthInfo> credentials, List<ACL> acl) {
         this.credentials = credentials;
         this.acl = List.copyOf(acl);
     }
@@ -82,7 +92,7 @@ public final class ZooKeeperAccess {
      * @throws IllegalArgumentException if an entry is malformed; the message names it
      */
     public ZooKeeperAccess withAcl(String... entries) {
-        return withAcl(Arrays.stream(entries).map(ZooKeeperAccess::parse).toList());
+        return withAcl(Arrays.stream(entries).map(AccessLists::parse).toList());
     }
 
     /** Returns the credentials, for {@code CuratorFrameworkFactory.Builder.authorization} of a client of your own. */
@@ -95,49 +105,10 @@ public final class ZooKeeperAccess {
         return acl;
     }
 
-    /** Returns whether every client of ZooKeeper may change the znodes that are created. */
-    boolean isOpen() {
-        return isOpen(acl);
-    }
-
-    static boolean isOpen(List<ACL> acl) {
-        return acl.stream()
-                .anyMatch(entry -> entry.getId().equals(ZooDefs.Ids.ANYONE_ID_UNSAFE)
-                        && (entry.getPerms() & ~ZooDefs.Perms.READ) != 0);
-    }
-
-    private static ACL parse(String entry) {
-        String text = entry.strip();
-        int scheme = text.indexOf(':');
-        int id = text.lastIndexOf(':');
-        String letters = text.substring(id + 1);
-        if (scheme < 1 || id == scheme || !letters.matches("[" + PERMISSIONS + "]{1,5}")) {
-            throw new IllegalArgumentException(
-                    "entry '" + entry
-                            + "' of an access list is not scheme:id:permissions with permissions of the letters cdrwa; write for example auth::cdrwa, x509:CN=orders-1:cdrwa or world:anyone:r");
-        }
-        int bits = 0;
-        for (char letter : letters.toCharArray()) {
-            bits |= 1 << PERMISSIONS.indexOf(letter);
-        }
-        return new ACL(bits, new Id(text.substring(0, scheme), text.substring(scheme + 1, id)));
-    }
-
-    /** Returns the entry in the form that {@link #withAcl(String...)} reads. */
-    static String format(ACL entry) {
-        StringBuilder letters = new StringBuilder();
-        for (int bit = 0; bit < PERMISSIONS.length(); bit++) {
-            if ((entry.getPerms() & 1 << bit) != 0) {
-                letters.append(PERMISSIONS.charAt(bit));
-            }
-        }
-        return entry.getId().getScheme() + ":" + entry.getId().getId() + ":" + letters;
-    }
-
     @Override
     public String toString() {
         return "ZooKeeperAccess["
                 + credentials.stream().map(AuthInfo::getScheme).toList() + ", "
-                + acl.stream().map(ZooKeeperAccess::format).toList() + "]"; // no passwords
+                + acl.stream().map(AccessLists::format).toList() + "]"; // no passwords
     }
 }

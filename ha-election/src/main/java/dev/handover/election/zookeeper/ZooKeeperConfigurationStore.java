@@ -13,9 +13,12 @@ import dev.handover.coordination.Reachability;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.StoreRefusedException;
 import dev.handover.coordination.VersionedConfiguration;
+import dev.handover.election.zookeeper.internal.ClusterNaming;
+import dev.handover.election.zookeeper.internal.ConnectStrings;
+import dev.handover.election.zookeeper.internal.CuratorSettings;
 import dev.handover.election.zookeeper.internal.ZooKeeperInternals;
-import dev.handover.logging.Loggers;
 import dev.handover.logging.internal.Libraries;
+import dev.handover.logging.internal.Loggers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -59,7 +62,7 @@ import org.slf4j.Logger;
  * called, on threads of the store. A callback that blocks, throws or is interrupted delays only the next calls of its
  * own listener, unless sixteen callbacks block at the same time.
  */
-public final class ZooKeeperConfigurationStore implements ConfigurationStore, Expiring, ZooKeeperInternals {
+public final class ZooKeeperConfigurationStore implements ConfigurationStore, Expiring {
     private static final Logger LOG = Loggers.of(ZooKeeperConfigurationStore.class);
     private static final long READ_AFTER_MILLIS = 30;
 
@@ -80,11 +83,11 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
     private ZooKeeperConfigurationStore(Builder builder, String connectString, ZooKeeperAccess access) {
         this.connectString = connectString;
         cluster = builder.cluster;
-        isNamedByApplication = builder.isNamedByApplication;
+        isNamedByApplication = builder.naming.isNamedByApplication;
         tls = builder.tls;
-        namespace = builder.namespace == null
+        namespace = builder.naming.namespace == null
                 ? null
-                : new NamespaceClaim(builder.namespace, cluster, builder.namesCluster && !isNamedByApplication);
+                : new NamespaceClaim(builder.naming.namespace, cluster, builder.namesCluster && !isNamedByApplication);
         paths = Paths.ofCluster(ConnectStrings.chroot(connectString), builder.cluster);
         // The session starts a thread, so every option must have been checked by now.
         session = new ZooKeeperSession(
@@ -97,7 +100,7 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
                 access);
         membership = new ZooKeeperMembership(session, paths, instance);
         records = new ZooKeeperRecords(session, paths);
-        OpenZnodes.warnOnce(session, paths.root(), access);
+        session.warnOfOpenZnodes(paths.root(), access);
     }
 
     /**
@@ -361,26 +364,14 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
      * group.
      */
     CompletableFuture<Boolean> claim(GroupId group, ReplicaId replica, String cluster, boolean isElection) {
-        return claimNamespace()
+        return internals()
+                .claimNamespace()
                 .thenCompose(refusal -> refusal.isEmpty()
                         ? unlessInDefaultCluster(group)
                         : CompletableFuture.failedFuture(new StoreRefusedException(refusal)))
                 .thenCompose(own -> session.submit(new ClaimGroup(session, paths, group, replica, cluster, isElection)))
                 .thenCompose(
                         claimed -> membership.undisputed(replica.node(), group).thenApply(alone -> claimed));
-    }
-
-    /**
-     * Claims the cluster for the namespace of the Curator client. Returns the refusal if it belongs to another one, and
-     * otherwise an empty text.
-     *
-     * @deprecated Not meant for applications. The store does this when a group is joined.
-     * @hidden
-     */
-    @Deprecated
-    @Override
-    public CompletableFuture<String> claimNamespace() {
-        return namespace == null ? CompletableFuture.completedFuture("") : namespace.make(records);
     }
 
     /** An application that gives up its disks must not elect a second leader for its jobs under a new path. */
@@ -401,28 +392,27 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
     }
 
     /**
-     * Returns the clusters in this ZooKeeper, each with the name that its nodes have for it.
+     * Returns what Spring and {@code ha-admin} need of this store. Not for applications.
      *
-     * @deprecated Not meant for applications. Use {@code ha-admin}, which lists the clusters.
      * @hidden
      */
-    @Deprecated
-    @Override
-    public CompletableFuture<SortedMap<String, String>> clusters() {
-        return theirs(new ClusterSearch(session, ConnectStrings.chroot(connectString)).find());
-    }
+    public ZooKeeperInternals internals() {
+        return new ZooKeeperInternals() {
+            @Override
+            public CompletableFuture<String> claimNamespace() {
+                return namespace == null ? CompletableFuture.completedFuture("") : namespace.make(records);
+            }
 
-    /**
-     * Gives new znodes the access list of the cluster's groups, and returns whether that is known. If not, they belong
-     * to this client's login, if it has one.
-     *
-     * @deprecated Not meant for applications. Use {@link Builder#access}.
-     * @hidden
-     */
-    @Deprecated
-    @Override
-    public CompletableFuture<Boolean> adoptAccessList() {
-        return theirs(session.adoptAcl(paths.groups()));
+            @Override
+            public CompletableFuture<SortedMap<String, String>> clusters() {
+                return theirs(new ClusterSearch(session, ConnectStrings.chroot(connectString)).find());
+            }
+
+            @Override
+            public CompletableFuture<Boolean> adoptAccessList() {
+                return theirs(session.adoptAcl(paths.groups()));
+            }
+        };
     }
 
     /**
@@ -446,13 +436,13 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
     }
 
     /** Options of a store. Each has a default. */
-    public static final class Builder implements ZooKeeperInternals.Settings {
+    public static final class Builder {
         private static final Duration SHORTEST = Duration.ofMillis(100);
         private static final Duration LONGEST = Duration.ofHours(1);
 
         private final String connectString;
         private boolean namesCluster;
-        private boolean isNamedByApplication;
+        private final ClusterNaming naming = new ClusterNaming();
         private String cluster = "handover";
         private Duration sessionTimeout = Duration.ofSeconds(10);
         private Duration operationTimeout = Duration.ofSeconds(5);
@@ -461,12 +451,9 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
         private @Nullable ZooKeeperAccess access;
         private final @Nullable CuratorFramework client;
 
-        /** That of the application's client; null without a client. */
-        private @Nullable String namespace;
-
         private Builder(String connectString, @Nullable CuratorFramework client) {
             this.client = client;
-            namespace = client == null ? null : client.getNamespace();
+            naming.namespace = client == null ? null : client.getNamespace();
             this.connectString = connectString;
         }
 
@@ -478,32 +465,6 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
         public Builder cluster(String newCluster) {
             cluster = newCluster;
             namesCluster = true;
-            return this;
-        }
-
-        /**
-         * Sets the cluster to the application's name, which the user has not chosen for it.
-         *
-         * @deprecated Not meant for applications. Use {@link #cluster}.
-         * @hidden
-         */
-        @Deprecated
-        @Override
-        public Builder clusterOfApplication(String name) {
-            isNamedByApplication = true;
-            return cluster(name);
-        }
-
-        /**
-         * Sets the namespace of the client whose settings were copied.
-         *
-         * @deprecated Not meant for applications. Pass the Curator client instead.
-         * @hidden
-         */
-        @Deprecated
-        @Override
-        public Builder clientNamespace(String value) {
-            namespace = value;
             return this;
         }
 
@@ -556,6 +517,15 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
         }
 
         /**
+         * Returns what Spring knows about the name of the cluster. Not for applications.
+         *
+         * @hidden
+         */
+        public ClusterNaming internals() {
+            return naming;
+        }
+
+        /**
          * Builds the store, which begins to connect in the background.
          *
          * @throws IllegalArgumentException if an option is malformed or out of range; the message names the value
@@ -567,8 +537,8 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
             check("watch refresh interval", watchRefreshInterval);
             String servers = ConnectStrings.check(
                     client == null ? connectString : CuratorSettings.connectString(client, tls != null));
-            if (namespace != null && !namesCluster) {
-                CuratorSettings.warnOfNamespace(namespace);
+            if (naming.namespace != null && !namesCluster) {
+                CuratorSettings.warnOfNamespace(naming.namespace);
             }
             ZooKeeperAccess chosen = access;
             if (chosen == null) {

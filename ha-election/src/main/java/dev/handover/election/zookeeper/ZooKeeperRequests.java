@@ -3,6 +3,7 @@ package dev.handover.election.zookeeper;
 import dev.handover.Configuration;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.coordination.VersionedRecord;
+import dev.handover.election.zookeeper.internal.MalformedContentException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;

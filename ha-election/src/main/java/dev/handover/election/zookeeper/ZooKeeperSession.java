@@ -2,7 +2,15 @@ package dev.handover.election.zookeeper;
 
 import dev.handover.Registration;
 import dev.handover.coordination.Reachability;
-import dev.handover.logging.Loggers;
+import dev.handover.election.zookeeper.internal.AccessLists;
+import dev.handover.election.zookeeper.internal.Client;
+import dev.handover.election.zookeeper.internal.ConnectStrings;
+import dev.handover.election.zookeeper.internal.ConnectionProbe;
+import dev.handover.election.zookeeper.internal.OpenZnodes;
+import dev.handover.election.zookeeper.internal.Sasl;
+import dev.handover.election.zookeeper.internal.Servers;
+import dev.handover.election.zookeeper.internal.Uninterrupted;
+import dev.handover.logging.internal.Loggers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -200,6 +208,22 @@ final class ZooKeeperSession implements AutoCloseable {
     Registration onRefresh(Runnable refresher) {
         refreshers.add(refresher);
         return () -> refreshers.remove(refresher);
+    }
+
+    /** Looks once, when the session is connected for the first time, whether every client may change the znode. */
+    void warnOfOpenZnodes(String path, ZooKeeperAccess wanted) {
+        AtomicBoolean looked = new AtomicBoolean(AccessLists.isOpen(wanted.acl()));
+        onRefresh(() -> {
+            if (!looked.getAndSet(true)) {
+                submit(new ZooKeeperOperation<Boolean>("look for open znodes") {
+                    @Override
+                    void attempt(ZooKeeper zooKeeper) {
+                        OpenZnodes.warn(zooKeeper, path, wanted);
+                        complete(true);
+                    }
+                });
+            }
+        });
     }
 
     Registration watchReachability(Consumer<Reachability> listener) {
@@ -423,7 +447,7 @@ final class ZooKeeperSession implements AutoCloseable {
     private ZKClientConfig clientConfig() {
         ZKClientConfig config = new ZKClientConfig();
         config.setProperty(ZKClientConfig.ZOOKEEPER_REQUEST_TIMEOUT, String.valueOf(CLOSE_MILLIS));
-        ZooKeeperTls.withoutSasl(config); // SASL would need a reverse DNS lookup before every connection
+        Sasl.disableUnlessConfigured(config); // SASL would need a reverse DNS lookup before every connection
         if (tls != null) {
             tls.apply(config);
         }

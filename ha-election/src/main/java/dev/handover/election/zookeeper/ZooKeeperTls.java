@@ -1,9 +1,10 @@
 package dev.handover.election.zookeeper;
 
 import dev.handover.Expiring;
-import dev.handover.io.IoErrors;
+import dev.handover.election.zookeeper.internal.ConnectionProbe;
+import dev.handover.election.zookeeper.internal.Sasl;
+import dev.handover.io.internal.IoErrors;
 import dev.handover.io.internal.TextFiles;
-import dev.handover.logging.Loggers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -15,12 +16,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import javax.security.auth.login.Configuration;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.ClientX509Util;
 import org.apache.zookeeper.common.X509Exception;
 import org.apache.zookeeper.common.X509Util;
-import org.slf4j.Logger;
 
 /**
  * TLS between this process and ZooKeeper, with ZooKeeper's own client and settings:
@@ -38,7 +37,6 @@ import org.slf4j.Logger;
  * login configuration. These settings take precedence over the system properties of the same names. Immutable.
  */
 public final class ZooKeeperTls {
-    private static final Logger LOG = Loggers.of(ZooKeeperTls.class);
     private static final String NETTY_CLIENT = "org.apache.zookeeper.ClientCnxnSocketNetty";
 
     private final Map<String, String> properties;
@@ -102,7 +100,7 @@ public final class ZooKeeperTls {
         } catch (X509Exception.KeyManagerException e) {
             throw new IOException(
                     "the private key in key store " + keyStore + " cannot be used ("
-                            + rootOf(e).getMessage() + "): give store and key the same password",
+                            + ConnectionProbe.rootOf(e).getMessage() + "): give store and key the same password",
                     e);
         }
     }
@@ -120,31 +118,7 @@ public final class ZooKeeperTls {
 
     void apply(ZKClientConfig config) {
         properties.forEach(config::setProperty);
-        withoutSasl(config);
-    }
-
-    /**
-     * Switches SASL off unless it is configured. With it, ZooKeeper's client looks up a name for the server's address
-     * before every connection, and compares the certificate with that name instead of the one in the connect string.
-     */
-    static void withoutSasl(ZKClientConfig config) {
-        if (config.getProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY) == null
-                && System.getProperty("java.security.auth.login.config") == null
-                && !hasLogin(config)) {
-            config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false");
-        }
-    }
-
-    /** Returns whether the application has set up a login for ZooKeeper in its own code. */
-    private static boolean hasLogin(ZKClientConfig config) {
-        String section = config.getProperty(
-                ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, ZKClientConfig.LOGIN_CONTEXT_NAME_KEY_DEFAULT);
-        try {
-            return Configuration.getConfiguration().getAppConfigurationEntry(section) != null;
-        } catch (SecurityException | IllegalArgumentException e) { // there is no configuration at all
-            LOG.trace("there is no login configuration", e);
-            return false;
-        }
+        Sasl.disableUnlessConfigured(config);
     }
 
     private static KeyStore loaded(String what, Path file, String password, boolean key) throws IOException {
@@ -168,7 +142,7 @@ public final class ZooKeeperTls {
                 throw e instanceof IOException own ? own : new IOException(e);
             }
             throw new IOException(
-                    what + " " + file + " cannot be used (" + IoErrors.reason(rootOf(e))
+                    what + " " + file + " cannot be used (" + IoErrors.reason(ConnectionProbe.rootOf(e))
                             + "): is the password right, and is it what its ending says: .p12, .jks or .pem?",
                     e);
         }
@@ -184,14 +158,6 @@ public final class ZooKeeperTls {
 
     private static String absolute(Path file) {
         return file.toAbsolutePath().toString();
-    }
-
-    static Throwable rootOf(Throwable failure) {
-        Throwable root = failure;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        return root;
     }
 
     @Override

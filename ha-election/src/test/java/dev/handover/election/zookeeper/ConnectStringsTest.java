@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.SampledTries;
+import dev.handover.election.zookeeper.internal.ConnectStrings;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.stream.Collectors;

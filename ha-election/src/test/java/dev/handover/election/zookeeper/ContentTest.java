@@ -11,6 +11,8 @@ import dev.handover.Repetitions;
 import dev.handover.ReplicaId;
 import dev.handover.SampledTries;
 import dev.handover.coordination.Member;
+import dev.handover.election.zookeeper.internal.Content;
+import dev.handover.election.zookeeper.internal.MalformedContentException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.coordination.CasOutcome;
+import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.internal.EnsembleMember;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -1,6 +1,7 @@
 package dev.handover.election.zookeeper;
 
 import dev.handover.FreePort;
+import dev.handover.election.zookeeper.internal.EnsembleMember;
 import java.util.List;
 import java.util.stream.IntStream;
 

@@ -3,6 +3,8 @@ package dev.handover.election.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Tier;
+import dev.handover.election.zookeeper.internal.QuietZooKeeperFactory;
+import dev.handover.election.zookeeper.internal.Sasl;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
 import org.apache.zookeeper.ZooKeeper;
@@ -37,7 +39,7 @@ class NameServerTest {
         });
         try {
             ZKClientConfig config = new ZKClientConfig();
-            ZooKeeperTls.withoutSasl(config);
+            Sasl.disableUnlessConfigured(config);
             assertThat(config.isSaslClientEnabled())
                     .as("the application logs in")
                     .isTrue();

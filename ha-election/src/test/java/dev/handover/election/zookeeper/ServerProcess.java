@@ -1,6 +1,8 @@
 package dev.handover.election.zookeeper;
 
 import dev.handover.FreePort;
+import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.internal.EnsembleMember;
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
 import java.net.InetSocketAddress;

@@ -3,6 +3,7 @@ package dev.handover.election.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Tier;
+import dev.handover.election.zookeeper.internal.Servers;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;

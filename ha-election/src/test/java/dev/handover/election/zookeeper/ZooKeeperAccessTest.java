@@ -17,6 +17,9 @@ import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.StoreRefusedException;
 import dev.handover.election.LeaderElection;
+import dev.handover.election.zookeeper.internal.AccessLists;
+import dev.handover.election.zookeeper.internal.CuratorSettings;
+import dev.handover.election.zookeeper.internal.QuietZooKeeperFactory;
 import dev.handover.leadership.Leadership;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -195,9 +198,9 @@ class ZooKeeperAccessTest {
             var production = ZooKeeperConfigurationStore.builder(client.usingNamespace("production"));
             var staging = ZooKeeperConfigurationStore.builder(client.usingNamespace("staging"));
 
-            assertThat(refusal(production.clusterOfApplication("used"))).isEmpty();
+            assertThat(refusal(ofApplication(production, "used"))).isEmpty();
             assertThat(refusal(production)).isEmpty();
-            assertThat(refusal(staging.clusterOfApplication("used")))
+            assertThat(refusal(ofApplication(staging, "used")))
                     .contains("'/production'", "'/staging'", "set it to 'used'");
             assertThat(refusal(ZooKeeperConfigurationStore.builder(client.usingNamespace("staging"))
                             .cluster("used")))
@@ -226,9 +229,15 @@ class ZooKeeperAccessTest {
         assertThat(log.list).singleElement().asString().contains("WARN", "'/production'", "'/staging'");
     }
 
+    private static ZooKeeperConfigurationStore.Builder ofApplication(
+            ZooKeeperConfigurationStore.Builder builder, String name) {
+        builder.internals().isNamedByApplication = true;
+        return builder.cluster(name);
+    }
+
     private static String refusal(ZooKeeperConfigurationStore.Builder builder) throws Exception {
         try (ZooKeeperConfigurationStore store = builder.build()) {
-            return Await.get(store.claimNamespace());
+            return Await.get(store.internals().claimNamespace());
         }
     }
 
@@ -388,15 +397,15 @@ class ZooKeeperAccessTest {
         try (ZooKeeperConfigurationStore node = store("adopted", ofNodes);
                 ZooKeeperConfigurationStore tool = store("adopted", ZooKeeperAccess.digest("orders", "tool"));
                 ZooKeeperConfigurationStore stranger = store("adopted", ZooKeeperAccess.OPEN)) {
-            assertThat(Await.get(tool.adoptAccessList())).isFalse();
+            assertThat(Await.get(tool.internals().adoptAccessList())).isFalse();
             found(node);
 
-            assertThat(Await.get(tool.adoptAccessList())).isTrue();
+            assertThat(Await.get(tool.internals().adoptAccessList())).isTrue();
             Await.get(tool.records().compareAndSet("pause", NOT_EXISTING, new byte[] {1}));
 
             assertThat(Await.get(node.records().read("pause"))).isPresent();
             assertRefused(stranger.records().read("pause"));
-            assertThat(Await.get(stranger.adoptAccessList())).isFalse();
+            assertThat(Await.get(stranger.internals().adoptAccessList())).isFalse();
         }
     }
 
@@ -406,7 +415,7 @@ class ZooKeeperAccessTest {
                 ZooKeeperConfigurationStore tool = store("hidden", ORDERS)) {
             found(node);
 
-            assertThat(Await.get(tool.adoptAccessList())).isFalse();
+            assertThat(Await.get(tool.internals().adoptAccessList())).isFalse();
             Await.get(tool.records().compareAndSet("pause", NOT_EXISTING, new byte[] {1}));
 
             assertThat(Await.get(node.records().read("pause"))).isPresent();
@@ -421,7 +430,7 @@ class ZooKeeperAccessTest {
             for (String znode : ZKUtil.listSubTreeBFS(raw, path)) {
                 raw.setACL(znode, new ArrayList<>(acl), -1);
             }
-            assertThat(ZooKeeperAccess.isOpen(raw.getACL(path, new Stat()))).isFalse();
+            assertThat(AccessLists.isOpen(raw.getACL(path, new Stat()))).isFalse();
         } finally {
             raw.close();
         }

@@ -15,6 +15,7 @@ import dev.handover.Tier;
 import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.Reachability;
 import dev.handover.election.LeaderElection;
+import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import dev.handover.leadership.Leadership;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

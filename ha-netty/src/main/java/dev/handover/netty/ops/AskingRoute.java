@@ -2,8 +2,8 @@ package dev.handover.netty.ops;
 
 import dev.handover.GroupId;
 import dev.handover.Registration;
-import dev.handover.io.HostNames;
-import dev.handover.logging.Loggers;
+import dev.handover.io.internal.HostNames;
+import dev.handover.logging.internal.Loggers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

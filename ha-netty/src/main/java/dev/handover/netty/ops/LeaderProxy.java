@@ -1,8 +1,8 @@
 package dev.handover.netty.ops;
 
 import dev.handover.Registration;
-import dev.handover.netty.port.AcceptGuard;
-import dev.handover.netty.port.NettyVersion;
+import dev.handover.netty.internal.AcceptGuard;
+import dev.handover.netty.internal.NettyVersion;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;

@@ -1,8 +1,8 @@
 package dev.handover.netty.ops;
 
+import dev.handover.netty.internal.AcceptGuard;
 import dev.handover.netty.internal.EventLoops;
-import dev.handover.netty.port.AcceptGuard;
-import dev.handover.netty.port.PortErrors;
+import dev.handover.netty.internal.PortErrors;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;

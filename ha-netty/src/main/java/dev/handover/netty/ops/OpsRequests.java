@@ -1,6 +1,6 @@
 package dev.handover.netty.ops;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.ops.OpsPage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

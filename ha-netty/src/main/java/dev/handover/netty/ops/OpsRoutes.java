@@ -3,13 +3,13 @@ package dev.handover.netty.ops;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.handover.HandoverException;
+import dev.handover.internal.Timers;
 import dev.handover.logging.internal.Passwords;
 import dev.handover.ops.OpsAccess;
 import dev.handover.ops.OpsHealth;
 import dev.handover.ops.OpsModel;
 import dev.handover.ops.OpsPage;
 import dev.handover.ops.OpsSnapshot;
-import dev.handover.timing.Timers;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;

@@ -4,11 +4,10 @@ import dev.handover.Expiring;
 import dev.handover.Registration;
 import dev.handover.io.internal.Addresses;
 import dev.handover.netty.TlsOptions;
-import dev.handover.netty.port.AcceptGuard;
-import dev.handover.netty.port.NettyVersion;
+import dev.handover.netty.internal.AcceptGuard;
+import dev.handover.netty.internal.NettyVersion;
 import dev.handover.ops.OpsAccess;
 import dev.handover.ops.OpsModel;
-import dev.handover.replication.internal.node.NodeInternals;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -118,8 +117,7 @@ public final class OpsServer implements Expiring, AutoCloseable {
                 loop.one().execute(events::send);
             }
         });
-        NodeInternals.PartOwner owner = options.model;
-        withNode = owner.closeWithNode(this);
+        withNode = options.model.internals().closeWithNode(this);
     }
 
     private void closeAccess() {

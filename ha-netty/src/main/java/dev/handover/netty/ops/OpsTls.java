@@ -1,7 +1,7 @@
 package dev.handover.netty.ops;
 
 import dev.handover.Expiring;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.netty.RenewableTls;
 import dev.handover.netty.TlsOptions;
 import io.netty.channel.Channel;

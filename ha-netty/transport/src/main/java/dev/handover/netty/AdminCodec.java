@@ -1,8 +1,8 @@
 package dev.handover.netty;
 
-import dev.handover.replication.protocol.Message.AdminReply;
-import dev.handover.replication.protocol.Message.AdminRequest;
-import dev.handover.replication.protocol.Message.AdminVerb;
+import dev.handover.replication.protocol.internal.Message.AdminReply;
+import dev.handover.replication.protocol.internal.Message.AdminRequest;
+import dev.handover.replication.protocol.internal.Message.AdminVerb;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package dev.handover.netty;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;

@@ -1,7 +1,7 @@
 package dev.handover.netty;
 
-import dev.handover.io.IoErrors;
-import dev.handover.logging.Loggers;
+import dev.handover.io.internal.IoErrors;
+import dev.handover.logging.internal.Loggers;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package dev.handover.netty;
 
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.Message.Forward;
-import dev.handover.replication.protocol.Message.Replies;
-import dev.handover.replication.protocol.Message.Reply;
-import dev.handover.replication.protocol.Message.Status;
-import dev.handover.replication.protocol.Proposal;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.Message.Forward;
+import dev.handover.replication.protocol.internal.Message.Replies;
+import dev.handover.replication.protocol.internal.Message.Reply;
+import dev.handover.replication.protocol.internal.Message.Status;
+import dev.handover.replication.protocol.internal.Proposal;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.handover.netty;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
-import dev.handover.io.IoErrors;
+import dev.handover.io.internal.IoErrors;
 import dev.handover.netty.internal.Inquiry;
 import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Hello;

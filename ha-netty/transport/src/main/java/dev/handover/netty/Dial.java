@@ -1,6 +1,6 @@
 package dev.handover.netty;
 
-import dev.handover.io.IoErrors;
+import dev.handover.io.internal.IoErrors;
 import io.netty.channel.ChannelFuture;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;

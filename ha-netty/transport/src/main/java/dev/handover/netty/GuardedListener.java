@@ -1,7 +1,7 @@
 package dev.handover.netty;
 
 import dev.handover.NodeId;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Hello;
 import dev.handover.replication.transport.TransportListener;

@@ -1,8 +1,8 @@
 package dev.handover.netty;
 
 import dev.handover.NodeId;
-import dev.handover.io.IoErrors;
-import dev.handover.logging.Loggers;
+import dev.handover.io.internal.IoErrors;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.netty.AddressChoice.Routes;
 import java.io.IOException;
 import java.net.InetAddress;

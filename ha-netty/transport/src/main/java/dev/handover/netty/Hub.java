@@ -1,8 +1,8 @@
 package dev.handover.netty;
 
 import dev.handover.NodeId;
-import dev.handover.io.OpenFiles;
-import dev.handover.logging.Loggers;
+import dev.handover.io.internal.OpenFiles;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Hello;
 import io.netty.bootstrap.Bootstrap;

@@ -1,6 +1,6 @@
 package dev.handover.netty;
 
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Message;
 import io.netty.buffer.ByteBuf;
 
 /**

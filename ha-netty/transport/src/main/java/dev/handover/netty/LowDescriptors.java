@@ -1,6 +1,6 @@
 package dev.handover.netty;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.DatagramChannel;

@@ -1,7 +1,7 @@
 package dev.handover.netty;
 
 import dev.handover.Expiring;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;

@@ -1,7 +1,7 @@
 package dev.handover.netty;
 
 import dev.handover.GroupId;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Message;
 import dev.handover.replication.transport.Envelope;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

@@ -1,10 +1,10 @@
 package dev.handover.netty;
 
-import dev.handover.replication.protocol.Message;
-import dev.handover.replication.protocol.Message.SnapshotAck;
-import dev.handover.replication.protocol.Message.SnapshotAnswer;
-import dev.handover.replication.protocol.Message.SnapshotChunk;
-import dev.handover.replication.protocol.Message.SnapshotOffer;
+import dev.handover.replication.protocol.internal.Message;
+import dev.handover.replication.protocol.internal.Message.SnapshotAck;
+import dev.handover.replication.protocol.internal.Message.SnapshotAnswer;
+import dev.handover.replication.protocol.internal.Message.SnapshotChunk;
+import dev.handover.replication.protocol.internal.Message.SnapshotOffer;
 import io.netty.buffer.ByteBuf;
 import java.util.UUID;
 

@@ -1,7 +1,7 @@
 package dev.handover.netty;
 
 import dev.handover.NodeId;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslContext;

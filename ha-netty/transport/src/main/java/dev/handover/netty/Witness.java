@@ -2,9 +2,9 @@ package dev.handover.netty;
 
 import dev.handover.NodeId;
 import dev.handover.coordination.VoterStatus;
-import dev.handover.io.IoErrors;
+import dev.handover.io.internal.IoErrors;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.voters.VoterStore;
+import dev.handover.replication.voters.internal.VoterStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

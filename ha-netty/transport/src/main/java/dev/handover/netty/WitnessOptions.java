@@ -1,7 +1,7 @@
 package dev.handover.netty;
 
 import dev.handover.NodeId;
-import dev.handover.replication.voters.Voters;
+import dev.handover.replication.voters.internal.Voters;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Tier;
-import dev.handover.replication.protocol.Message.Goodbye;
+import dev.handover.replication.protocol.internal.Message.Goodbye;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.EventLoop;
 import io.netty.util.internal.ThreadExecutorMap;

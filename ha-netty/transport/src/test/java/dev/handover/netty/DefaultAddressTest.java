@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.NodeId;
 import dev.handover.Tier;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.voters.Voters;
+import dev.handover.replication.voters.internal.Voters;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -9,7 +9,7 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Tier;
-import dev.handover.replication.protocol.Message.Goodbye;
+import dev.handover.replication.protocol.internal.Message.Goodbye;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

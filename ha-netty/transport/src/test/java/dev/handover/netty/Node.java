@@ -4,7 +4,7 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Message;
 import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Hello;
 import dev.handover.replication.transport.TransportListener;

@@ -9,7 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.Tier;
-import dev.handover.replication.protocol.Message.Ack;
+import dev.handover.replication.protocol.internal.Message.Ack;
 import io.netty.handler.ssl.util.SimpleTrustManagerFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

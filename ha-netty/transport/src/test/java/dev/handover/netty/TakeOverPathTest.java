@@ -18,10 +18,10 @@ class TakeOverPathTest {
             "dev.handover.replication.internal.replica.ReplicaDriver", List.of("disconnected"),
             "dev.handover.replication.internal.store.ConfigurationStoreClient", List.of("compareAndSet", "known"),
             "dev.handover.replication.internal.store.ConfigurationStoreClient$Answer", List.of("accept", "compared"),
-            "dev.handover.replication.protocol.Preference",
+            "dev.handover.replication.protocol.internal.Preference",
                     List.of("candidateWait", "isUnwell", "isCutOff", "reachesAny"),
-            "dev.handover.replication.protocol.PeerEvents", List.of("disconnected", "refused"),
-            "dev.handover.replication.protocol.FailoverCandidate",
+            "dev.handover.replication.protocol.internal.PeerEvents", List.of("disconnected", "refused"),
+            "dev.handover.replication.protocol.internal.FailoverCandidate",
                     List.of("suspectLeader", "consider", "mustWaitForOthers"));
 
     /** At both ends of it: before anybody suspects, and until the first answer. */
@@ -45,12 +45,12 @@ class TakeOverPathTest {
 
     /** In the voters, and when a new leader answers its first command. */
     private static final Map<String, List<String>> FIRST_TIMES = Map.of(
-            "dev.handover.replication.voters.Switchboard", List.of("left"),
-            "dev.handover.replication.voters.VoterMembers", List.of("disconnected"),
+            "dev.handover.replication.voters.internal.Switchboard", List.of("left"),
+            "dev.handover.replication.voters.internal.VoterMembers", List.of("disconnected"),
             "dev.handover.replication.register.internal.RegisterGroups", List.of("compareAndSet"),
             "dev.handover.replication.internal.state.RoleCallbacks",
                     List.of("leadership", "callOnLeaderIfDue", "callRoleListener"),
-            "dev.handover.replication.protocol.Beats", List.of("wakes"),
+            "dev.handover.replication.protocol.internal.Beats", List.of("wakes"),
             "dev.handover.replication.internal.replica.ApplierFeedback", List.of("applied"),
             "dev.handover.replication.internal.requests.Requests", List.of("answered"));
 

@@ -7,10 +7,11 @@ import dev.handover.Role;
 import dev.handover.Tier;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.TestCluster.Running;
-import dev.handover.replication.storage.JournalReader;
-import dev.handover.replication.storage.LogStore;
-import dev.handover.replication.storage.SegmentedLog;
 import dev.handover.replication.storage.StorageOptions;
+import dev.handover.replication.storage.internal.JournalReader;
+import dev.handover.replication.storage.internal.LogStore;
+import dev.handover.replication.storage.internal.SegmentedLog;
+import dev.handover.testkit.internal.memory.TestNodes;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -68,9 +69,10 @@ class SlowLeaderOverNettyTest {
     private List<Running> start(TestCluster cluster) throws Exception {
         cluster.onDisk = directory;
         cluster.transports = () -> NettyTransport.listen("127.0.0.1", 0);
-        cluster.settings = builder -> builder.failureTimeout(Duration.ofSeconds(10)) // a busy machine is no failure
-                .commandTimeout(Duration.ofSeconds(15))
-                .logStores((at, group, node, listener) -> {
+        cluster.settings = builder -> TestNodes.logs(
+                builder.failureTimeout(Duration.ofSeconds(10)) // a busy machine is no failure
+                        .commandTimeout(Duration.ofSeconds(15)),
+                (at, group, node, listener) -> {
                     LogStore log = SegmentedLog.open(
                             at, group, node, StorageOptions.defaults(), new JournalReader(), listener);
                     return node.value().equals("a") ? slowed(log) : log;

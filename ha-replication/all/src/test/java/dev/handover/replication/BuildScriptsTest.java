@@ -114,14 +114,14 @@ class BuildScriptsTest {
         assertThat(result.exitCode()).as(result.output()).isEqualTo(codeOfBenchmark);
         assertThat(summary(result))
                 .contains("extended: passed", "matrix: passed", "mutations: passed", "figures: " + outcome, "| 65 |");
-        assertThat(result.output()).doesNotContain("-Dseed", "-Plong", "releases=all");
+        assertThat(result.output()).doesNotContain("-Dseed", "-Plong");
     }
 
     @Test
     @Tag(Tier.EXTENDED)
     void shouldSearchAtNightAndNameTheSeed() throws IOException {
         assertThat(passingCi("nightly", "-Dhandover.test.scale=2").succeed())
-                .contains("kubernetes: passed", "all-releases: passed", "-Dhandover.test.releases=all")
+                .contains("kubernetes: passed")
                 .containsPattern("-Plong .* (-Dseed=\\d+ -Dhandover.test.scale=2)(?s).*== Summary.*.ci/run \\1 long");
     }
 

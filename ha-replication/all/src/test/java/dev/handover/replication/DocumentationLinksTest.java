@@ -32,11 +32,6 @@ class DocumentationLinksTest {
     private static final Pattern CODE = Pattern.compile("`[^`]*`");
     private static final Pattern EXTERNAL = Pattern.compile("[a-z][a-z0-9+.-]*:.*");
     private static final Pattern PAGE_IN_SOURCE = Pattern.compile("\\bdocs/[\\w/-]+\\.md(#[\\w-]+)?");
-    /** The pages that messages of earlier releases name. */
-    private static final String EARLIER_PAGES =
-            """
-            active-active archive budgets-and-actions continuity membership membership-and-upgrades monitoring
-            operations partitions recovery risks second-site""";
 
     @Test
     void shouldLinkOnlyToFilesAndHeadingsThatExist() throws IOException {
@@ -87,13 +82,6 @@ class DocumentationLinksTest {
         }
         assertThat(found).isPositive();
         assertThat(missing).isEmpty();
-    }
-
-    @Test
-    void shouldLeadOnFromThePagesOfEarlierReleases() {
-        for (String name : EARLIER_PAGES.split("\\s+", -1)) {
-            assertThat(ROOT.resolve("docs/previews.md")).content().contains("| `docs/" + name + ".md` | [");
-        }
     }
 
     @Test

@@ -28,7 +28,7 @@ class OperationsPageTest {
     @Test
     void shouldKnowEveryFaultOfTheCoreByItsText() throws IOException {
         List<String> keys = keysOfThePage();
-        String protocol = "ha-replication/log/src/main/java/dev/handover/replication/protocol";
+        String protocol = "ha-replication/log/src/main/java/dev/handover/replication/protocol/internal";
         String core = sources(protocol);
         // the texts of refusals at the start are returned by methods of a class of their own
         core += Files.readString(ROOT.resolve(protocol + "/StartRefusals.java"))

@@ -27,10 +27,6 @@ public final class ArchiveKeys {
     private static final ArchiveKeys NONE = new ArchiveKeys(KeyRing.NONE);
     private static final int BYTES = 32;
 
-    static {
-        KeyRing.install(ArchiveKeys::ring);
-    }
-
     private final KeyRing ring;
 
     private ArchiveKeys(KeyRing ring) {
@@ -94,7 +90,12 @@ public final class ArchiveKeys {
         return !ring.newest().isEmpty();
     }
 
-    KeyRing ring() {
+    /**
+     * Returns the keys themselves. Not for applications.
+     *
+     * @hidden
+     */
+    public KeyRing internals() {
         return ring;
     }
 

@@ -1,7 +1,6 @@
 package dev.handover.archive;
 
-import dev.handover.archive.internal.store.TimeLimitedStore;
-import dev.handover.internal.Environment;
+import dev.handover.archive.internal.store.FileArchiveStore;
 import dev.handover.io.internal.FileSystemRules;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
@@ -43,16 +42,6 @@ public final class ArchiveStores {
         }
         throw new IllegalArgumentException("the archive's store '" + location + "' begins with none of " + known
                 + "; write file:/mnt/backup or s3://bucket/prefix");
-    }
-
-    /** Returns a store for reading an archive, with a time limit for its operations. Its threads end on their own. */
-    static TimeLimitedStore timeLimited(ArchiveStore store) {
-        if (store instanceof TimeLimitedStore limited) {
-            return limited;
-        }
-        Environment environment =
-                store instanceof FileArchiveStore files ? files.environment() : Environment.ofHolder(store);
-        return new TimeLimitedStore(environment, store, "handover-archive");
     }
 
     private static Path path(String location, String rest) {

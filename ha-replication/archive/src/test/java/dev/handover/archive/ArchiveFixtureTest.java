@@ -8,12 +8,12 @@ import dev.handover.archive.internal.format.ArchiveHistory.Range;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveManifest;
 import dev.handover.archive.internal.format.EntryReader;
-import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectReader;
-import dev.handover.archive.internal.upload.ArchiveResources;
+import dev.handover.archive.internal.source.ArchiveResources;
+import dev.handover.archive.internal.store.FileArchiveStore;
 import dev.handover.archive.internal.upload.GroupArchiver;
 import dev.handover.internal.Environment;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -84,6 +84,6 @@ class ArchiveFixtureTest {
     }
 
     private static ObjectReader open(ArchiveStore store, Stored object) throws IOException {
-        return new ObjectReader(object.name(), store.get(object.name().toString()), KeyRing.of(KEYS));
+        return new ObjectReader(object.name(), store.get(object.name().toString()), KEYS.internals());
     }
 }

@@ -4,12 +4,14 @@ import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.SnapshotPosition;
-import dev.handover.replication.storage.SnapshotInfo;
-import dev.handover.replication.storage.SnapshotSink;
-import dev.handover.replication.storage.SnapshotSource;
-import dev.handover.replication.storage.SnapshotStore;
+import dev.handover.archive.internal.source.ArchiveSource;
+import dev.handover.archive.internal.source.EntryBuffer;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.SnapshotPosition;
+import dev.handover.replication.storage.internal.SnapshotInfo;
+import dev.handover.replication.storage.internal.SnapshotSink;
+import dev.handover.replication.storage.internal.SnapshotSource;
+import dev.handover.replication.storage.internal.SnapshotStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +31,7 @@ public final class FakeSource implements ArchiveSource, SnapshotStore {
     private final List<LogEntry> log = new ArrayList<>();
     private final List<SnapshotInfo> snapshots = new ArrayList<>();
     private final ReplicaId self;
-    private final NewestEntries newest = new NewestEntries();
+    private final EntryBuffer newest = new EntryBuffer();
     private volatile List<ReplicaId> inSync;
 
     /** Whether the replica knows no configuration yet. */
@@ -169,7 +171,7 @@ public final class FakeSource implements ArchiveSource, SnapshotStore {
     }
 
     @Override
-    public NewestEntries newest() {
+    public EntryBuffer newest() {
         return newest;
     }
 

@@ -10,7 +10,7 @@ import dev.handover.continuity.internal.support.SharedRecord;
 import dev.handover.coordination.RecordStore;
 import dev.handover.guard.Guard;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

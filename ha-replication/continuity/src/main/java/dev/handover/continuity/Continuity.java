@@ -1,7 +1,9 @@
 package dev.handover.continuity;
 
 import dev.handover.GroupId;
+import dev.handover.NodeId;
 import dev.handover.Registration;
+import dev.handover.continuity.internal.Recorder;
 import dev.handover.continuity.internal.action.ActionLedger;
 import dev.handover.continuity.internal.action.ActionRunner;
 import dev.handover.continuity.internal.audit.AuditTrail;
@@ -18,12 +20,13 @@ import dev.handover.continuity.internal.profile.ClusterReader;
 import dev.handover.continuity.internal.support.SharedRecord;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordStore;
-import dev.handover.evidence.ChainCheck;
-import dev.handover.evidence.Checkpoint;
-import dev.handover.evidence.SignedCheckpoint;
+import dev.handover.evidence.internal.ChainCheck;
+import dev.handover.evidence.internal.Checkpoint;
+import dev.handover.evidence.internal.SignedCheckpoint;
 import dev.handover.guard.Guard;
 import dev.handover.internal.ApplicationFutures;
 import dev.handover.internal.Environment;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -166,6 +169,15 @@ public final class Continuity {
     Continuity(Environment environment, Records records) {
         this.environment = environment;
         this.records = records;
+    }
+
+    /**
+     * Returns the recorder of a node, which saves its own measurements in this directory. Not for applications.
+     *
+     * @hidden
+     */
+    public static Recorder recorder(NodeId self, Targets targets, Path directory) {
+        return new FailoverRecorder(self, targets, directory);
     }
 
     /** Returns the records of the node's cluster. */

@@ -13,7 +13,7 @@ import dev.handover.guard.EndpointGroup;
 import dev.handover.guard.Guard;
 import dev.handover.guard.GuardRegistry;
 import dev.handover.leadership.LeadershipSource;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,7 +2,6 @@ package dev.handover.continuity;
 
 import dev.handover.continuity.internal.budget.BurnRates;
 import dev.handover.guard.Guard;
-import dev.handover.guard.GuardAdapters;
 import dev.handover.guard.GuardStatus;
 import java.math.BigDecimal;
 import java.util.Map;
@@ -132,7 +131,7 @@ public final class ErrorBudget {
             return bad.sum();
         }
         GuardStatus status = guard.status();
-        return bad.sum() + status.failed() + GuardAdapters.refusedWithoutSwitch(guard) + status.refusedFull();
+        return bad.sum() + status.failed() + guard.internals().refusedWithoutSwitch() + status.refusedFull();
     }
 
     boolean counts(@Nullable Guard other) {

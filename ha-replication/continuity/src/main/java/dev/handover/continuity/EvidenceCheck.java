@@ -2,11 +2,11 @@ package dev.handover.continuity;
 
 import dev.handover.continuity.internal.audit.CheckpointCheck;
 import dev.handover.continuity.internal.audit.ScopeFields;
-import dev.handover.evidence.ChainCheck;
-import dev.handover.evidence.ChainCheck.Finding;
-import dev.handover.evidence.HashedRecord;
-import dev.handover.evidence.SignedCheckpoint;
-import dev.handover.evidence.StoredText;
+import dev.handover.evidence.internal.ChainCheck;
+import dev.handover.evidence.internal.ChainCheck.Finding;
+import dev.handover.evidence.internal.HashedRecord;
+import dev.handover.evidence.internal.SignedCheckpoint;
+import dev.handover.evidence.internal.StoredText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.PublicKey;

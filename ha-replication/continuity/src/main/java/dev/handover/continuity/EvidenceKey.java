@@ -1,8 +1,8 @@
 package dev.handover.continuity;
 
-import dev.handover.evidence.EvidenceSigner;
-import dev.handover.evidence.SignedCheckpoint;
-import dev.handover.io.IoErrors;
+import dev.handover.evidence.internal.EvidenceSigner;
+import dev.handover.evidence.internal.SignedCheckpoint;
+import dev.handover.io.internal.IoErrors;
 import dev.handover.io.internal.TextFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;

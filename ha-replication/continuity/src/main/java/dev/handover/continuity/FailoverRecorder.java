@@ -2,10 +2,12 @@ package dev.handover.continuity;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.continuity.internal.Recorder;
 import dev.handover.continuity.internal.action.ActionLedger;
 import dev.handover.continuity.internal.action.ActionRunner;
 import dev.handover.continuity.internal.audit.AuditRecord;
 import dev.handover.continuity.internal.audit.AuditTrail;
+import dev.handover.continuity.internal.audit.EvidenceScope;
 import dev.handover.continuity.internal.audit.Failover;
 import dev.handover.continuity.internal.audit.Failover.Identity;
 import dev.handover.continuity.internal.audit.FailoverFields;
@@ -26,14 +28,16 @@ import dev.handover.continuity.internal.incident.IncidentReporter;
 import dev.handover.continuity.internal.profile.ProfilePublisher;
 import dev.handover.continuity.internal.risk.ClusterFacts;
 import dev.handover.continuity.internal.support.CoalescingTimer;
+import dev.handover.continuity.internal.support.DrillHost;
+import dev.handover.continuity.internal.support.ProfileHost;
 import dev.handover.continuity.internal.support.SharedRecord;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.RecordStore;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.TakeOverStep;
-import dev.handover.evidence.SignedCheckpoint;
+import dev.handover.evidence.internal.SignedCheckpoint;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,7 +52,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -58,15 +61,14 @@ import org.slf4j.event.Level;
 
 /**
  * Records each failover and each leadership transfer once for the whole cluster. They are stored in the record
- * {@code failovers} of the configuration store, which is changed only by compare-and-set. Internal, for {@code HaNode};
- * applications use {@link Continuity}.
+ * {@code failovers} of the configuration store, which is changed only by compare-and-set.
  *
  * <p>The information comes from the group's log, which all replicas have, so any of them can record it. The new leader
  * does so after half a second, another replica after three seconds, or a replica that applies the log again after a
  * restart. While there is nothing to record, there are no timers and no requests. The recorder has no thread of its
  * own. Any thread may call it, and no call waits for the store.
  */
-public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Source, AutoCloseable {
+final class FailoverRecorder implements Recorder {
 
     private static final Logger LOG = Loggers.of(FailoverRecorder.class);
 
@@ -101,7 +103,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
      *
      * @param directory data directory of the node, in which this node's own measurements are saved
      */
-    public FailoverRecorder(NodeId self, Targets targets, Path directory) {
+    FailoverRecorder(NodeId self, Targets targets, Path directory) {
         environment = Environment.of(directory);
         this.self = self;
         look = new CoalescingTimer(environment, this::writeDueRecords);
@@ -135,17 +137,12 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         }
     }
 
-    /** Sets where the node's logs and its configuration store are found, for its {@link Dependencies}. */
+    @Override
     public void dependsOn(Supplier<List<Dependency>> own) {
         dependencies.ofNode(own);
     }
 
-    /**
-     * Sets the reads that measure how long callers are not served.
-     *
-     * @param value starts a read that only the present leader of the group can confirm; returns null if this node has
-     *     not joined the group
-     */
+    @Override
     public void readsWith(Function<GroupId, @Nullable CompletableFuture<?>> value) {
         reader = value;
     }
@@ -154,16 +151,12 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         return reader.apply(group);
     }
 
-    /**
-     * Sets the description of this node for its records, and the key that signs them. Call it before {@link #start}.
-     */
+    @Override
     public void describe(EvidenceScope scope) {
         evidence = new FailoverFields(scope);
     }
 
-    /**
-     * Notes that this node and the others of its groups never return after their end. Call it before {@link #start}.
-     */
+    @Override
     public void disposable() {
         disposable = true;
         incidents.disposable();
@@ -171,28 +164,25 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         profiles.part(ClusterFacts.DISPOSABLE, () -> "true");
     }
 
-    /** Sets the source of the time since a node's last sign of life in the store. Call it before {@link #start}. */
+    @Override
     public void silenceFrom(Function<NodeId, CompletableFuture<Duration>> source) {
         silence = source;
     }
 
-    /** Sets the clock that this node compares with those of the others. Call it before {@link #start}. */
+    @Override
     public void clock(LongSupplier millis) {
         clocks.clock(millis);
         budgets.clock(millis);
     }
 
-    /**
-     * Postpones the profile, the comparison of the clocks and the reports of incidents until the future is complete, so
-     * that they do not delay the node's start. Call it before {@link #start}.
-     */
+    @Override
     public void notBefore(CompletableFuture<?> future) {
         incidents.notBefore(future);
         clocks.notBefore(future);
         ownProfile.notBefore(future);
     }
 
-    /** Starts to record. Has no effect if the store keeps no records. */
+    @Override
     public void start(Supplier<RecordStore> store) {
         try {
             RecordStore found = store.get();
@@ -210,7 +200,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         }
     }
 
-    /** Allows drills and actions on this node. Call it after {@link #start}. Has no effect if nothing is recorded. */
+    @Override
     public void drillWith(DrillHost host, DrillOptions options) {
         RecordStore store = records;
         if (store != null && !closed) {
@@ -232,7 +222,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         }
     }
 
-    /** Publishes the profile of this node. Call it after {@link #start}. Has no effect if nothing is recorded. */
+    @Override
     public void profileWith(ProfileHost host) {
         RecordStore store = records;
         if (store != null && !closed) {
@@ -242,7 +232,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         }
     }
 
-    /** Interrupts drills and actions, because the node begins to close. */
+    @Override
     public void endDrills() {
         Drills running = drills;
         if (running != null) {
@@ -254,7 +244,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         }
     }
 
-    /** Switches the recorder off, for the given reason. */
+    @Override
     public void off(String reason) {
         closed = true;
         trail.off(reason);
@@ -321,7 +311,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         });
     }
 
-    /** Reports that the process was paused for the given time, until now. */
+    @Override
     public void paused(Duration time) {
         if (!closed) {
             incidents.paused(time);
@@ -339,7 +329,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         }
     }
 
-    /** Adds nodes that are already connected. A group that is joined later gets no events for these connections. */
+    @Override
     public void connected(Collection<NodeId> nodes) {
         nodes.forEach(peers::connected);
     }
@@ -354,15 +344,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         return known;
     }
 
-    /**
-     * Reports that a replica of this node applies the first entry of a leadership, possibly again after a restart. This
-     * runs during a failover, so it must not use lambdas.
-     *
-     * @param index index of the entry
-     * @param timestamp the new leader's clock
-     * @param reason reason of the epoch, in ASCII
-     * @param knownIndex index up to which the replica had applied the log before
-     */
+    @Override
     public void led(GroupId group, long epoch, long index, long timestamp, byte[] reason, long knownIndex) {
         if (closed) {
             return;
@@ -373,12 +355,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         look.schedule(LeaderHistory.OWN_DELAY_NANOS);
     }
 
-    /**
-     * Reports that a leader is suspected whose last commands are not committed yet. Such a leader sends continuously,
-     * so it was lost when its last message arrived. This runs during a failover, so it must not use lambdas.
-     *
-     * @param heardNanos when the last message of the leader arrived, by the monotonic clock
-     */
+    @Override
     public void lostAtWork(GroupId group, long heardNanos) {
         LeaderHistory known = groups.get(group);
         if (known != null) {
@@ -386,7 +363,7 @@ public final class FailoverRecorder implements Consumer<HaEvent>, Continuity.Sou
         }
     }
 
-    /** Reports that the node has left the group. */
+    @Override
     public void left(GroupId group) {
         groups.remove(group);
         evidence.left(group);

@@ -4,7 +4,6 @@ import dev.handover.Expiring;
 import dev.handover.Registration;
 import dev.handover.continuity.internal.profile.Contributions;
 import dev.handover.continuity.internal.profile.ProfileSource;
-import dev.handover.continuity.internal.profile.ProfileSources;
 import dev.handover.continuity.internal.risk.ClusterFacts;
 import dev.handover.continuity.internal.risk.RiskRules;
 import java.util.List;
@@ -31,10 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Profiles {
 
-    static {
-        ProfileSources.install(profiles -> profiles.source);
-    }
-
     private record Found(ClusterFacts facts, List<Proof> proofs, List<Risk> risks) {}
 
     private final ProfileSource source;
@@ -42,6 +37,15 @@ public final class Profiles {
 
     Profiles(ProfileSource source) {
         this.source = source;
+    }
+
+    /**
+     * Returns the facts behind the profiles. Not for applications.
+     *
+     * @hidden
+     */
+    public ProfileSource internals() {
+        return source;
     }
 
     /** Returns the profiles as a tool has read them. */

@@ -7,14 +7,13 @@ import dev.handover.event.HaEvent.TransferStep;
 import dev.handover.internal.ApplicationFutures;
 import dev.handover.internal.Environment;
 import dev.handover.leadership.LeaderTask;
-import dev.handover.leadership.LeaderTaskRunner;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
-import dev.handover.logging.Loggers;
+import dev.handover.leadership.internal.LeaderTaskRunner;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.node.LeadershipInternals;
 import dev.handover.replication.internal.replica.LeaderWork;
 import dev.handover.replication.internal.runs.ElectionRuns;
-import dev.handover.replication.internal.runs.Move.Calls;
 import dev.handover.replication.internal.settings.NodeOptions;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,7 +58,7 @@ import org.slf4j.Logger;
  * <p>Methods may be called from any thread. Closing a registration, the log or the node ends the registration's
  * threads; closing twice has no effect.
  */
-public final class GroupLeadership implements LeadershipSource, LeadershipInternals, Environment.Holder {
+public final class GroupLeadership implements LeadershipSource, Environment.Holder {
     private static final Logger LOG = Loggers.of(GroupLeadership.class);
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(1);
 
@@ -109,62 +107,19 @@ public final class GroupLeadership implements LeadershipSource, LeadershipIntern
     }
 
     /**
-     * Lets the next leader wait for work that is no leader task, for at most the {@link #patience}. Check the
-     * leadership afterwards.
+     * Returns what Handover's other modules need of this leadership. Not for applications.
      *
-     * @return to be closed when the work has ended
-     * @deprecated Not meant for applications. Use {@link #runWhileLeading}.
      * @hidden
      */
-    @Deprecated
-    @Override
-    public Registration beginWork() {
-        return resolved().work.runs().begin(() -> {});
+    public LeadershipInternals internals() {
+        return new LeadershipInternals(log, () -> resolved().work);
     }
 
     /**
-     * Returns a check whether work that has begun by now still runs.
+     * Returns the clocks and threads of the node. Not for applications.
      *
-     * @deprecated Not meant for applications. Use {@link #runWhileLeading}.
      * @hidden
      */
-    @Deprecated
-    public BooleanSupplier presentWork() {
-        var present = resolved().work.runs().present(Calls.ALL);
-        return () -> present.stream().anyMatch(run -> !run.ended().isDone());
-    }
-
-    /**
-     * Returns whether blue-green keeps the group's work from this node.
-     *
-     * @deprecated Not meant for applications. Use {@link #current}.
-     * @hidden
-     */
-    @Deprecated
-    @Override
-    public boolean isHeldBack() {
-        return resolved().work.whyHeldBack() != null;
-    }
-
-    /**
-     * Returns the log of the group.
-     *
-     * @deprecated Not meant for applications. Use {@link HaNode#log}.
-     * @hidden
-     */
-    @Deprecated
-    @Override
-    public ReplicatedLog log() {
-        return log;
-    }
-
-    /**
-     * Lets a {@link LeaderTaskRunner} use the clocks and threads of the node.
-     *
-     * @deprecated Not meant for applications. It needs no replacement.
-     * @hidden
-     */
-    @Deprecated
     @Override
     public Environment environment() {
         return environment;

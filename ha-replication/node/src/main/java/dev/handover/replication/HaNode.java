@@ -12,21 +12,19 @@ import dev.handover.coordination.VoterStatus;
 import dev.handover.event.EventBus;
 import dev.handover.internal.Mutex;
 import dev.handover.replication.internal.HostedStateMachine;
-import dev.handover.replication.internal.context.AnswerObserver;
 import dev.handover.replication.internal.extensions.ArchiveExtension;
 import dev.handover.replication.internal.extensions.ContinuityExtension;
 import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.internal.node.NodeRuntime;
-import dev.handover.replication.internal.outbox.OutboxParts;
+import dev.handover.replication.internal.node.TestHooks;
 import dev.handover.replication.internal.replica.LeaderContact;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.site.ReplicaSite;
 import dev.handover.replication.internal.state.NoStateMachine;
 import dev.handover.replication.internal.threads.Answer;
 import dev.handover.replication.internal.values.Standing;
-import dev.handover.replication.protocol.Event;
-import dev.handover.replication.protocol.FeatureLevels;
-import dev.handover.replication.storage.Journals;
+import dev.handover.replication.protocol.internal.Event;
+import dev.handover.replication.protocol.internal.FeatureLevels;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -41,7 +39,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -69,11 +66,8 @@ import org.jspecify.annotations.Nullable;
  * node owns its configuration store and its transport, and closes them.
  */
 public final class HaNode implements AutoCloseable, Continuity.Source {
-    static {
-        NodeInternals.install(node -> node.runtime);
-    }
-
     private final NodeRuntime runtime;
+    private final NodeInternals internals;
     private final ContinuityExtension continuity;
     private final @Nullable ArchiveExtension archive;
     private final Map<GroupId, LocalLog> logs = new ConcurrentHashMap<>();
@@ -82,6 +76,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
 
     HaNode(NodeRuntime runtime, ContinuityExtension continuity, @Nullable ArchiveExtension archive) {
         this.runtime = runtime;
+        internals = new NodeInternals(runtime);
         this.continuity = continuity;
         this.archive = archive;
         joining = new Mutex(runtime.environment());
@@ -133,7 +128,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
         Objects.requireNonNull(stateMachine, "stateMachine");
         Outbox outbox = stateMachine.outbox();
         if (outbox != null) {
-            OutboxParts.state(outbox).checkFree();
+            outbox.internals().state().checkFree();
         }
         if (stateMachine.unwrap() instanceof HostedStateMachine hosted) {
             hosted.runIn(runtime.environment());
@@ -293,39 +288,6 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
             return site.status().otherLeader() != null;
         }
         return now.role().leads() || now.leader() != null && runtime.connected().contains(now.leader());
-    }
-
-    /**
-     * Lets this node lead the group only while no other one can, because it would not run the group's jobs.
-     *
-     * @deprecated Not meant for applications. Use {@link #drain} to keep leaderships from a node.
-     * @hidden
-     */
-    @Deprecated
-    public void decline(GroupId group) {
-        NodeInternals.of(this).decline(group);
-    }
-
-    /**
-     * Declines a group whose replica has stopped, until it is joined again.
-     *
-     * @deprecated Not meant for applications. Use {@link #drain} to keep leaderships from a node.
-     * @hidden
-     */
-    @Deprecated
-    public void declineStopped(GroupId group) {
-        NodeInternals.of(this).declineStopped(group);
-    }
-
-    /**
-     * Closes the logs of these groups together, which is quicker than one after another.
-     *
-     * @deprecated Not meant for applications. Use {@link ReplicatedLog#close}.
-     * @hidden
-     */
-    @Deprecated
-    public void leave(List<GroupId> groups) {
-        NodeInternals.of(this).leave(groups);
     }
 
     /** Returns the records of the configuration store, over this node's connection. */
@@ -551,14 +513,13 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
         return "HaNode[" + id() + " at " + address() + ", groups " + groups() + "]";
     }
 
-    /** For tests. */
-    NodeRuntime runtime() {
-        return runtime;
-    }
-
-    /** Ends the node as a crash of the process would: peers are not notified, and nothing is synced. For tests. */
-    void crash() {
-        runtime.shutdown().crash();
+    /**
+     * Returns what Handover's other modules need of this node. Not for applications.
+     *
+     * @hidden
+     */
+    public NodeInternals internals() {
+        return internals;
     }
 
     /** Settings of a node. {@link #start} checks all of them. A builder starts one node. */
@@ -571,19 +532,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
 
         boolean closesOnShutdown;
 
-        @Nullable
-        Runnable exit;
-
-        NodeRuntime.@Nullable LogStores logStores;
-
-        @Nullable
-        Journals journals;
-
-        @Nullable
-        LongSupplier wallClock;
-
-        @Nullable
-        AnswerObserver answerObserver;
+        final TestHooks hooks = new TestHooks();
 
         private Builder(@Nullable NodeId node) {
             super(node == null);
@@ -626,33 +575,13 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
             return this;
         }
 
-        /** For tests: replaces the call that ends the process in a drill. */
-        Builder exit(Runnable value) {
-            exit = value;
-            return this;
-        }
-
-        /** For tests: sets where logs are stored. */
-        Builder logStores(NodeRuntime.LogStores value) {
-            logStores = value;
-            return this;
-        }
-
-        /** For tests: sets the journals, in which the logs of many groups are synced together. */
-        Builder journals(Journals value) {
-            journals = value;
-            return this;
-        }
-
-        /** For tests: sets the wall clock, in milliseconds since 1970. */
-        Builder wallClock(LongSupplier value) {
-            wallClock = value;
-            return this;
-        }
-
-        Builder answerObserver(AnswerObserver value) {
-            answerObserver = value;
-            return this;
+        /**
+         * Returns the parts that the test kit replaces. Not for applications.
+         *
+         * @hidden
+         */
+        public TestHooks internals() {
+            return hooks;
         }
 
         @Override

@@ -4,7 +4,7 @@ import dev.handover.Registration;
 import dev.handover.internal.Environment;
 import dev.handover.internal.ManagedThread;
 import dev.handover.leadership.Leadership;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

@@ -32,7 +32,7 @@ import dev.handover.replication.internal.settings.ReplicaLimits;
 import dev.handover.replication.internal.state.SnapshotQuestion;
 import dev.handover.replication.internal.status.StatusBoard;
 import dev.handover.replication.internal.threads.Answer;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;

@@ -7,7 +7,7 @@ import dev.handover.archive.internal.database.DatabaseArchiveStore;
 import dev.handover.continuity.internal.risk.Machine;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;
-import dev.handover.io.IoErrors;
+import dev.handover.io.internal.IoErrors;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.internal.disposable.DisposableExtension;
 import dev.handover.replication.internal.disposable.TemporaryHome;
@@ -21,13 +21,13 @@ import dev.handover.replication.internal.settings.NodeOptions;
 import dev.handover.replication.internal.settings.OtherSite;
 import dev.handover.replication.internal.settings.Topology;
 import dev.handover.replication.register.internal.PolledRegisters;
-import dev.handover.replication.storage.JournalReader;
-import dev.handover.replication.storage.Journals;
-import dev.handover.replication.storage.SegmentedLog;
 import dev.handover.replication.storage.StorageOptions;
-import dev.handover.replication.storage.StoredGroups;
+import dev.handover.replication.storage.internal.JournalReader;
+import dev.handover.replication.storage.internal.Journals;
+import dev.handover.replication.storage.internal.SegmentedLog;
+import dev.handover.replication.storage.internal.StoredGroups;
 import dev.handover.replication.transport.Transport;
-import dev.handover.replication.voters.VoterStore;
+import dev.handover.replication.voters.internal.VoterStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -134,7 +134,7 @@ final class NodeAssembly {
         }
         run(runtime);
         HaNode started = new HaNode(runtime, continuity, further != null ? further : archived);
-        continuity.observe(started, settings.drills, settings.exit, settings.storage.reserveBytes());
+        continuity.observe(started, settings.drills, settings.hooks.exit, settings.storage.reserveBytes());
         return started;
     }
 
@@ -160,11 +160,11 @@ final class NodeAssembly {
                 ? (place, group, self, listener) -> SegmentedLog.open(place, group, self, onDisk, reader, listener)
                 : (place, group, self, listener) ->
                         SegmentedLog.openTemporary(place, group, self, onDisk, reader, listener);
-        NodeRuntime.LogStores logs = settings.logStores == null ? inFiles : settings.logStores;
+        NodeRuntime.LogStores logs = settings.hooks.logStores == null ? inFiles : settings.hooks.logStores;
         Journals together = Objects.requireNonNullElseGet(
-                settings.journals,
+                settings.hooks.journals,
                 () -> durable ? new Journals(directory, onDisk) : Journals.temporary(directory, onDisk));
-        if (settings.logStores == null) {
+        if (settings.hooks.logStores == null) {
             try {
                 together.checkDirectory();
                 StoredGroups.checkOwner(directory, node);
@@ -174,8 +174,8 @@ final class NodeAssembly {
             }
         }
         NodeRuntime runtime = new NodeRuntime(node, checked, wire, store, directory, logs, together);
-        runtime.wallClock(settings.wallClock);
-        runtime.answerObserver(settings.answerObserver);
+        runtime.wallClock(settings.hooks.wallClock);
+        runtime.answerObserver(settings.hooks.answerObserver);
         return runtime;
     }
 

@@ -4,7 +4,6 @@ import dev.handover.CommandRejectedException;
 import dev.handover.Registration;
 import dev.handover.internal.Environment;
 import dev.handover.replication.internal.outbox.OutboxDelivery;
-import dev.handover.replication.internal.outbox.OutboxParts;
 import dev.handover.replication.internal.outbox.OutboxState;
 import java.time.Duration;
 import java.util.List;
@@ -65,6 +64,7 @@ public final class Outbox {
      * @param payload the bytes that were added; an array of its own, which may be changed and kept
      */
     public record Message(long id, long timestampMillis, byte[] payload) {
+
         /** Returns a description with the length of the payload, but not its content, which may be secret. */
         @Override
         public String toString() {
@@ -94,10 +94,6 @@ public final class Outbox {
          *     ones were fast
          */
         void send(List<Message> messages) throws Exception;
-    }
-
-    static {
-        OutboxParts.install(outbox -> outbox.delivery);
     }
 
     private final OutboxState state;
@@ -142,6 +138,15 @@ public final class Outbox {
      */
     public Registration deliver(Sender sender) {
         return delivery.deliver(sender);
+    }
+
+    /**
+     * Returns the part that the node drives. Not for applications.
+     *
+     * @hidden
+     */
+    public OutboxDelivery internals() {
+        return delivery;
     }
 
     /** Returns what waits here. On another instance than the leader's, it may be a moment old. */

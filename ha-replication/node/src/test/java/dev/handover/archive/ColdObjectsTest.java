@@ -8,11 +8,15 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
-import dev.handover.archive.internal.upload.ArchiveResources;
+import dev.handover.archive.internal.reader.ArchiveVerification;
+import dev.handover.archive.internal.reader.Restore;
+import dev.handover.archive.internal.reader.RestoreHistory;
+import dev.handover.archive.internal.reader.RestorePlan;
+import dev.handover.archive.internal.source.ArchiveResources;
 import dev.handover.archive.internal.upload.GroupArchiver;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;
-import dev.handover.replication.InMemoryConfigurationStore;
+import dev.handover.testkit.internal.memory.InMemoryConfigurationStore;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.handover.Tier;
 import dev.handover.archive.internal.store.BlockedException;
+import dev.handover.archive.internal.store.FileArchiveStore;
 import dev.handover.harness.Program;
 import dev.handover.testkit.ArchiveStoreCheck;
 import java.io.ByteArrayInputStream;

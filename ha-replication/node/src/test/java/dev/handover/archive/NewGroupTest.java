@@ -1,6 +1,6 @@
 package dev.handover.archive;
 
-import static dev.handover.archive.RestoreTestArchive.GROUP;
+import static dev.handover.archive.internal.reader.RestoreTestArchive.GROUP;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,15 +8,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.TestEnvironment;
+import dev.handover.archive.internal.reader.Restore;
+import dev.handover.archive.internal.reader.RestoreTestArchive;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.InMemoryConfigurationStore;
-import dev.handover.replication.InMemoryNetwork;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.Simulated;
 import dev.handover.replication.SimulatedTests;
-import dev.handover.replication.recovery.GroupRemoval;
+import dev.handover.replication.recovery.internal.GroupRemoval;
+import dev.handover.testkit.internal.memory.InMemoryConfigurationStore;
+import dev.handover.testkit.internal.memory.InMemoryNetwork;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

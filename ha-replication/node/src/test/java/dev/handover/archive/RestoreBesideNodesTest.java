@@ -1,15 +1,19 @@
 package dev.handover.archive;
 
-import static dev.handover.archive.RestoreTestArchive.GROUP;
+import static dev.handover.archive.internal.reader.RestoreTestArchive.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.NodeId;
 import dev.handover.Tier;
+import dev.handover.archive.internal.reader.Restore;
+import dev.handover.archive.internal.reader.RestorePlan;
+import dev.handover.archive.internal.reader.RestoreRefusedException;
+import dev.handover.archive.internal.reader.RestoreTestArchive;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
-import dev.handover.replication.InMemoryConfigurationStore;
-import dev.handover.replication.recovery.CommittedPosition;
+import dev.handover.replication.recovery.internal.CommittedPosition;
+import dev.handover.testkit.internal.memory.InMemoryConfigurationStore;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -14,7 +14,6 @@ import dev.handover.jobs.internal.RunResult;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.colours.ColourClaims;
-import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.testkit.InMemoryCluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -408,7 +407,7 @@ class JobsTest {
         HaNode blue = cluster.node(cluster.nodes().first());
         Jobs.recurring(blue, "export").fixedDelay(ofSeconds(5)).execute(run -> runs.add("blue"));
         cluster.await("a run", () -> !runs.isEmpty());
-        NodeInternals.of(blue).colours().add("shop", List.of(), true).publish("green is live", true, "");
+        blue.internals().colours().add("shop", List.of(), true).publish("green is live", true, "");
         cluster.sleep(ofSeconds(30));
 
         assertThat(runs).hasSize(1);
@@ -423,7 +422,7 @@ class JobsTest {
     void shouldNotRunATickFromLongBeforeItsColourWasLive() throws InterruptedException {
         cluster = InMemoryCluster.simulate(1, 1, () -> command -> new byte[0]);
         ColourClaims.Claim colour =
-                NodeInternals.of(cluster.node(cluster.leader())).colours().add("shop", List.of(), true);
+                cluster.node(cluster.leader()).internals().colours().add("shop", List.of(), true);
         schedule("export", job -> job.cron("10 0,3 * * * *", ZoneOffset.UTC), node -> run -> {});
         cluster.sleep(ofSeconds(170));
         colour.publish(null, true, "");

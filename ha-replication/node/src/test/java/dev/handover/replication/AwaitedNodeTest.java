@@ -137,8 +137,11 @@ class AwaitedNodeTest {
     @Test
     void shouldBlameNoNodeThatIsConnected() throws Exception {
         List<Running> both = cluster.startInSync("a", "b");
-        assertThat(both).allSatisfy(node -> assertThat(
-                        node.node().runtime().replica(TestCluster.GROUP).awaited())
+        assertThat(both).allSatisfy(node -> assertThat(node.node()
+                        .internals()
+                        .runtime()
+                        .replica(TestCluster.GROUP)
+                        .awaited())
                 .isEmpty());
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.coordination.VoterStatus;
+import dev.handover.testkit.internal.memory.TestNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,7 +74,7 @@ class ChangedVotersTest extends VotersFixture {
         for (HaNode node : nodes.values()) {
             node.log(GROUP).orElseThrow().awaitInSync(LIMIT).get(30, TimeUnit.SECONDS);
         }
-        nodes.values().forEach(HaNode::crash);
+        nodes.values().forEach(TestNodes::crash);
         nodes.clear();
 
         begin("b", voters("a", "b", "c"));
@@ -129,13 +130,13 @@ class ChangedVotersTest extends VotersFixture {
         for (HaNode node : nodes.values()) {
             node.log(GROUP).orElseThrow().awaitInSync(LIMIT).get(30, TimeUnit.SECONDS);
         }
-        nodes.remove("a").crash();
+        TestNodes.crash(nodes.remove("a"));
         delete(directory.resolve("a"));
 
         start("a", voters("a", "b", "c"));
 
         awaitVoters("a", "b", "c");
-        nodes.remove("b").crash();
+        TestNodes.crash(nodes.remove("b"));
         assertThat(submit("a", "one")).isEqualTo("one");
     }
 

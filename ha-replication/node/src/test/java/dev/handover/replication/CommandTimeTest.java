@@ -8,6 +8,7 @@ import dev.handover.replication.TestCluster.Journal;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.internal.replica.Replica;
+import dev.handover.testkit.internal.memory.TestNodes;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +42,7 @@ class CommandTimeTest {
     @BeforeEach
     void prepare() {
         cluster.machines = Times::new;
-        cluster.settings = builder -> builder.wallClock(wallClock::get);
+        cluster.settings = builder -> TestNodes.clock(builder, wallClock::get);
     }
 
     @AfterEach
@@ -55,7 +56,7 @@ class CommandTimeTest {
     }
 
     private static void awaitRest(Running node) throws InterruptedException {
-        NodeRuntime runtime = node.node().runtime();
+        NodeRuntime runtime = node.node().internals().runtime();
         Replica replica = runtime.replica(TestCluster.GROUP);
         Await.until("node " + node.node().id() + " rests", () -> {
             CompletableFuture<Boolean> ticked = newFuture();

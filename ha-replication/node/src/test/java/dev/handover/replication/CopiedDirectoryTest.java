@@ -9,7 +9,7 @@ import dev.handover.Await;
 import dev.handover.Role;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.replication.TestCluster.Running;
-import dev.handover.replication.recovery.CommittedPosition;
+import dev.handover.replication.recovery.internal.CommittedPosition;
 import dev.handover.replication.storage.StorageOptions;
 import java.io.IOException;
 import java.nio.file.Files;

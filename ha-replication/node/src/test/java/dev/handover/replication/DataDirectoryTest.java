@@ -7,6 +7,8 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Tier;
 import dev.handover.harness.Program;
+import dev.handover.testkit.internal.memory.InMemoryConfigurationStore;
+import dev.handover.testkit.internal.memory.InMemoryNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;

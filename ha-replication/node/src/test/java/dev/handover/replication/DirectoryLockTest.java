@@ -11,7 +11,7 @@ import dev.handover.NodeId;
 import dev.handover.Tier;
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
-import dev.handover.replication.storage.SegmentedLog;
+import dev.handover.replication.storage.internal.SegmentedLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

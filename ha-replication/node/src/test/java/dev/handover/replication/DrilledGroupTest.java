@@ -22,6 +22,7 @@ import dev.handover.continuity.Failure;
 import dev.handover.continuity.Proof;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Running;
+import dev.handover.testkit.internal.memory.TestNodes;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -115,9 +116,8 @@ class DrilledGroupTest {
     @Test
     void shouldHaveAnotherNodeRecordTheEndOfADrillThatEndsTheProcess() throws Exception {
         CompletableFuture<Void> exited = newFuture();
-        cluster.settings = builder -> builder.drills(
-                        DrillOptions.DEFAULTS.withSettle(Duration.ZERO).withSupervised(true))
-                .exit(() -> {
+        cluster.settings = builder -> TestNodes.exit(
+                builder.drills(DrillOptions.DEFAULTS.withSettle(Duration.ZERO).withSupervised(true)), () -> {
                     exited.complete(null);
                     parkUntilInterrupted(); // a process that has ended does no more
                 });

@@ -14,7 +14,7 @@ import dev.handover.replication.internal.calls.Applier;
 import dev.handover.replication.internal.calls.EventLoopPort;
 import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.Worker;
-import dev.handover.replication.protocol.ProtocolOptions;
+import dev.handover.replication.protocol.internal.ProtocolOptions;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

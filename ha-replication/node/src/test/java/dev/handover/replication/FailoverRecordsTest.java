@@ -16,7 +16,7 @@ import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Failure;
 import dev.handover.continuity.Proof;
 import dev.handover.replication.TestCluster.Running;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

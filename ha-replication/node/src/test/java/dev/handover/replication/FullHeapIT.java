@@ -105,7 +105,7 @@ class FullHeapIT {
 
         public static void main(String[] arguments) throws Exception {
             Running a = new TestCluster().startInSync("a").get(0);
-            NodeRuntime node = a.node().runtime();
+            NodeRuntime node = a.node().internals().runtime();
             String lost = arguments[0];
             boolean transport = lost.equals("transport");
             // The other threads are held, so that their periodic work does not fail first.

@@ -12,7 +12,7 @@ import dev.handover.Registration;
 import dev.handover.Role;
 import dev.handover.leadership.Leadership;
 import dev.handover.replication.TestCluster.Running;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Message;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

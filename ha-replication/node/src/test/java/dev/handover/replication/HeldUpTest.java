@@ -172,7 +172,7 @@ class HeldUpTest {
     private static Latch holdEventLoop(Running node) {
         Latch held = new Latch();
         Latch released = new Latch();
-        node.node().runtime().loop().run(() -> {
+        node.node().internals().runtime().loop().run(() -> {
             held.open();
             released.pass();
         });

@@ -9,6 +9,8 @@ import dev.handover.NodeId;
 import dev.handover.TestEnvironment;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
+import dev.handover.testkit.internal.memory.InMemoryConfigurationStore;
+import dev.handover.testkit.internal.memory.InMemoryNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.TestEnvironment;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Message;
 import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Transport;
 import java.lang.reflect.Proxy;

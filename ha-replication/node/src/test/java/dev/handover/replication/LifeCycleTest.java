@@ -23,6 +23,7 @@ import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.internal.node.NodeShutdown;
 import dev.handover.replication.internal.node.Peers;
 import dev.handover.replication.transport.Transport;
+import dev.handover.testkit.internal.memory.TestNodes;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -96,8 +97,8 @@ class LifeCycleTest {
         cluster.settings = builder -> builder.commandTimeout(Duration.ofMillis(300));
         Running b = cluster.startInSync("b").get(0);
         cluster.store.reachable(false);
-        a.node().crash();
-        b.node().runtime().peers().rejected(NodeId.of("a"), "it belongs to another cluster");
+        TestNodes.crash(a.node());
+        b.node().internals().runtime().peers().rejected(NodeId.of("a"), "it belongs to another cluster");
         assertThatThrownBy(() -> b.log().submit(bytes("x")).get(20, TimeUnit.SECONDS))
                 .hasMessageContaining("no connection with node a: it belongs to another cluster");
     }
@@ -111,7 +112,11 @@ class LifeCycleTest {
         logger.addAppender(lines);
         try {
             for (int i = 0; i < 20; i++) { // each side refuses in words of its own
-                a.node().runtime().peers().rejected(NodeId.of("b"), i % 2 == 0 ? "refused here" : "refused there");
+                a.node()
+                        .internals()
+                        .runtime()
+                        .peers()
+                        .rejected(NodeId.of("b"), i % 2 == 0 ? "refused here" : "refused there");
             }
         } finally {
             logger.detachAppender(lines);
@@ -283,11 +288,12 @@ class LifeCycleTest {
     }
 
     private void wrong(UnaryOperator<HaNode.Builder> setting, String... words) {
-        HaNode.Builder builder = HaNode.builder(NodeId.of("a"))
-                .configurationStore(cluster.store.connect())
-                .transport(cluster.network.transport())
-                .dataDirectory(SimulatedTests.directory())
-                .logStores(cluster.logs);
+        HaNode.Builder builder = TestNodes.logs(
+                HaNode.builder(NodeId.of("a"))
+                        .configurationStore(cluster.store.connect())
+                        .transport(cluster.network.transport())
+                        .dataDirectory(SimulatedTests.directory()),
+                cluster.logs);
         assertThatThrownBy(() -> setting.apply(builder).start())
                 .isInstanceOf(IllegalArgumentException.class)
                 .message()

@@ -17,7 +17,8 @@ import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.internal.disk.DiskWriter;
 import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.internal.threads.Worker;
-import dev.handover.replication.storage.LogStore;
+import dev.handover.replication.storage.internal.LogStore;
+import dev.handover.testkit.internal.memory.TestNodes;
 import java.lang.reflect.Proxy;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -55,8 +56,10 @@ class LostThreadTest {
     @Test
     void shouldLogOnTheDiskThreadThatThereWasNoMemoryForAWrite() throws Exception {
         AtomicBoolean full = new AtomicBoolean();
-        cluster.settings = builder -> builder.logStores((directory, group, node, listener) ->
-                withoutMemory(cluster.logs.open(directory, group, node, listener), full));
+        cluster.settings = builder -> TestNodes.logs(
+                builder,
+                (directory, group, node, listener) ->
+                        withoutMemory(cluster.logs.open(directory, group, node, listener), full));
         ReplicatedLog log = cluster.startInSync("a").get(0).log();
         Logger logger = (Logger) LoggerFactory.getLogger(DiskWriter.class);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
@@ -92,7 +95,7 @@ class LostThreadTest {
         Running a = cluster.startInSync("a").get(0);
         ReplicatedLog other = a.node().join(GroupId.of("other"), new Watched());
         other.submit(bytes("x")).get(20, TimeUnit.SECONDS);
-        NodeRuntime runtime = a.node().runtime();
+        NodeRuntime runtime = a.node().internals().runtime();
         Worker thread =
                 switch (name) {
                     case "apply" -> runtime.applier();

@@ -8,9 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.replication.internal.disk.JournaledLogs;
-import dev.handover.replication.storage.FaultyDisk;
-import dev.handover.replication.storage.JournalProbe;
 import dev.handover.replication.storage.StorageOptions;
+import dev.handover.replication.storage.internal.FaultyDisk;
+import dev.handover.replication.storage.internal.JournalProbe;
+import dev.handover.testkit.internal.memory.TestNodes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -220,7 +221,7 @@ final class ManyLogs implements AutoCloseable {
         cluster.settings = builder -> {
             builder.storage(OPTIONS);
             if (journalBytes != 0) {
-                builder.journals(disk().journals(home(), OPTIONS, journalBytes));
+                builder.internals().journals = disk().journals(home(), OPTIONS, journalBytes);
             }
         };
         node = cluster.node(name);
@@ -273,7 +274,7 @@ final class ManyLogs implements AutoCloseable {
 
     /** In the middle of the load. */
     void crash() throws InterruptedException {
-        node.crash();
+        TestNodes.crash(node);
         stop();
     }
 

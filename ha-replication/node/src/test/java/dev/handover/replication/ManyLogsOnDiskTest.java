@@ -19,12 +19,13 @@ import dev.handover.harness.Child;
 import dev.handover.harness.Program;
 import dev.handover.replication.internal.disk.JournaledLogs;
 import dev.handover.replication.internal.disk.NodeJournal;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.storage.FaultyDisk;
-import dev.handover.replication.storage.FaultyDisk.Operation;
-import dev.handover.replication.storage.JournalProbe;
-import dev.handover.replication.storage.Journals;
-import dev.handover.replication.storage.SegmentedLog;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.storage.internal.FaultyDisk;
+import dev.handover.replication.storage.internal.FaultyDisk.Operation;
+import dev.handover.replication.storage.internal.JournalProbe;
+import dev.handover.replication.storage.internal.Journals;
+import dev.handover.replication.storage.internal.SegmentedLog;
+import dev.handover.testkit.internal.memory.TestNodes;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -598,7 +599,7 @@ class ManyLogsOnDiskTest {
         for (int round = 0; round < 2; round++) {
             journal = b.awaitJournal(journal);
             a.awaitMore(1000);
-            b.node().crash();
+            TestNodes.crash(b.node());
             assertThat(b.dependents()).isGreaterThanOrEqualTo(JournaledLogs.MANY);
             b.start();
         }

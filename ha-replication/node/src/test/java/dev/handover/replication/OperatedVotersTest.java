@@ -24,9 +24,10 @@ import dev.handover.continuity.Incident;
 import dev.handover.continuity.Proof;
 import dev.handover.continuity.Trouble;
 import dev.handover.coordination.ConfigurationStore;
-import dev.handover.replication.recovery.ForcedRecovery;
 import dev.handover.replication.recovery.RecoveryRefusedException;
+import dev.handover.replication.recovery.internal.ForcedRecovery;
 import dev.handover.replication.storage.StorageOptions;
+import dev.handover.testkit.internal.memory.TestNodes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -142,9 +143,8 @@ class OperatedVotersTest {
     @Test
     void shouldRecordThatAnotherNodeReplacedAProcessThatADrillHasEnded() throws Exception {
         CompletableFuture<Void> exited = newFuture();
-        List<HaNode> started = start(builder -> builder.drills(
-                        DrillOptions.DEFAULTS.withSettle(Duration.ZERO).withSupervised(true))
-                .exit(() -> {
+        List<HaNode> started = start(builder -> TestNodes.exit(
+                builder.drills(DrillOptions.DEFAULTS.withSettle(Duration.ZERO).withSupervised(true)), () -> {
                     exited.complete(null);
                     parkUntilInterrupted(); // a process that has ended does no more
                 }));
@@ -218,7 +218,8 @@ class OperatedVotersTest {
         HaNode d = nodes.start("d", builder -> {});
         HaNode e = nodes.start(
                 "e",
-                builder -> builder.wallClock(
+                builder -> TestNodes.clock(
+                        builder,
                         () -> now().toEpochMilli() + Duration.ofHours(3).toMillis()));
         join(d);
         join(e);

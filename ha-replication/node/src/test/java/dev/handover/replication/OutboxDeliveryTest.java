@@ -9,7 +9,6 @@ import dev.handover.GroupId;
 import dev.handover.TestEnvironment;
 import dev.handover.internal.Environment;
 import dev.handover.replication.internal.outbox.OutboxDelivery;
-import dev.handover.replication.internal.outbox.OutboxParts;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,14 +48,14 @@ class OutboxDeliveryTest {
 
         @Override
         public void acknowledge(long upTo) {
-            OutboxParts.state(outbox).delivered(upTo);
+            outbox.internals().state().delivered(upTo);
         }
     }
 
     @Test
     void shouldRepeatNothingAfterARoundThatFoundNoMessages() throws Exception {
         Recipient recipient = new Recipient();
-        OutboxDelivery delivery = OutboxParts.delivery(outbox);
+        OutboxDelivery delivery = outbox.internals();
         outbox.add(bytes("first"));
         outbox.deliver(recipient::take);
         delivery.connect(new Link());

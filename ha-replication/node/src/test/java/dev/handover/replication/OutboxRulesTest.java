@@ -13,7 +13,7 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.Registration;
 import dev.handover.Role;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Message;
 import dev.handover.replication.transport.Envelope;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;

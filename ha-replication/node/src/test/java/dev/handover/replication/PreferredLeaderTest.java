@@ -19,7 +19,7 @@ import dev.handover.coordination.Member;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.internal.settings.LeaderRanks;
-import dev.handover.replication.protocol.PreferredMoves;
+import dev.handover.replication.protocol.internal.PreferredMoves;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -105,7 +105,7 @@ class PreferredLeaderTest {
             Await.until(
                     "they know each other",
                     () -> one.node().members().size() == 4
-                            && one.node().runtime().connected().size() == 3);
+                            && one.node().internals().runtime().connected().size() == 3);
         }
         assertThat(leads(a)).isTrue();
         for (NodeId other : List.of(A, B, C, D)) {

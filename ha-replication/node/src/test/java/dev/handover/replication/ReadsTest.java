@@ -19,7 +19,7 @@ import dev.handover.replication.history.Operation;
 import dev.handover.replication.history.SequentialModel;
 import dev.handover.replication.history.Verdict;
 import dev.handover.replication.internal.OwnCopy;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Message;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -9,7 +9,8 @@ public final class RecordedLog {
 
     /** Returns the last index of a leader whose commands are all answered, once its log grows no further. */
     public static long awaitEnd(HaNode leader, GroupId group) {
-        var comparison = leader.runtime().replica(group).appliedState().comparison();
+        var comparison =
+                leader.internals().runtime().replica(group).appliedState().comparison();
         return Await.value(
                 "all commands have their record",
                 () -> leader.status(group).orElseThrow().lastIndex(),

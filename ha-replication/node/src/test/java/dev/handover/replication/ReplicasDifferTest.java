@@ -191,6 +191,7 @@ class ReplicasDifferTest {
                 "followers are compared",
                 () -> id.equals(leader)
                         || node.node()
+                                        .internals()
                                         .runtime()
                                         .replica(GROUP)
                                         .appliedState()

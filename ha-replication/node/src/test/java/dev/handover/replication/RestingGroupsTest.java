@@ -9,8 +9,9 @@ import dev.handover.NodeId;
 import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.protocol.FollowerStatus;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Message;
 import dev.handover.replication.transport.Envelope;
+import dev.handover.testkit.internal.memory.TestNodes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -108,7 +109,7 @@ class RestingGroupsTest {
         awaitRest();
 
         for (HaNode node : nodes.values()) {
-            NodeRuntime runtime = node.runtime();
+            NodeRuntime runtime = node.internals().runtime();
             for (Replica replica : runtime.replicas()) {
                 CompletableFuture<Long> settled = newFuture();
                 runtime.loop().run(() -> settled.complete(replica.driver().settledIndex()));
@@ -127,7 +128,7 @@ class RestingGroupsTest {
 
             HaNode ending = nodes.remove(id);
             if (crashes) {
-                ending.crash();
+                TestNodes.crash(ending);
             } else {
                 ending.close();
             }
@@ -148,7 +149,7 @@ class RestingGroupsTest {
         start();
         awaitRest();
 
-        nodes.remove("a").crash();
+        TestNodes.crash(nodes.remove("a"));
 
         for (int i = 0; i < GROUPS; i++) {
             assertThat(TestCluster.text(

@@ -11,7 +11,7 @@ import dev.handover.Configuration;
 import dev.handover.TestThread;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Running;
-import dev.handover.replication.protocol.FeatureLevels;
+import dev.handover.replication.protocol.internal.FeatureLevels;
 import dev.handover.replication.storage.StorageOptions;
 import java.nio.file.Path;
 import java.time.Duration;

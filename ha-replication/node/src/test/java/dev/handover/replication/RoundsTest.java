@@ -13,7 +13,7 @@ import dev.handover.Registration;
 import dev.handover.ReplicaFaultedException;
 import dev.handover.TestThread;
 import dev.handover.replication.internal.disk.JournaledLogs;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -16,10 +16,10 @@ import dev.handover.coordination.VersionedRecord;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.TestCluster.SnapshotJournal;
 import dev.handover.replication.internal.replica.Replica;
-import dev.handover.replication.protocol.SnapshotPosition;
-import dev.handover.replication.recovery.EntrySkip;
+import dev.handover.replication.protocol.internal.SnapshotPosition;
 import dev.handover.replication.recovery.RecoveryRefusedException;
-import dev.handover.replication.recovery.SkippedEntries;
+import dev.handover.replication.recovery.internal.EntrySkip;
+import dev.handover.replication.recovery.internal.SkippedEntries;
 import dev.handover.replication.storage.StorageOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -197,11 +197,11 @@ class SiteSkippedEntryTest {
     }
 
     private ConfigurationStore store(String id) {
-        return sites.running.get(id).node().runtime().configurationStore();
+        return sites.running.get(id).node().internals().runtime().configurationStore();
     }
 
     private Replica replica(String id) {
-        return sites.running.get(id).node().runtime().replica(GROUP);
+        return sites.running.get(id).node().internals().runtime().replica(GROUP);
     }
 
     private void restart(String id) {

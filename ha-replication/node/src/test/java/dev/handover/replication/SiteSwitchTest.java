@@ -13,6 +13,7 @@ import dev.handover.TestEnvironment;
 import dev.handover.TestThread;
 import dev.handover.replication.SiteStatus.State;
 import dev.handover.replication.storage.StorageOptions;
+import dev.handover.testkit.internal.memory.InMemoryNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -156,6 +157,7 @@ class SiteSwitchTest {
         return sites.running
                 .get("a1")
                 .node()
+                .internals()
                 .runtime()
                 .replica(TestCluster.GROUP)
                 .store()

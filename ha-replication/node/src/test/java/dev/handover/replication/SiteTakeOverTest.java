@@ -10,8 +10,8 @@ import dev.handover.NotLeaderException;
 import dev.handover.continuity.Continuity;
 import dev.handover.replication.SiteStatus.State;
 import dev.handover.replication.internal.site.ReplicaSite;
-import dev.handover.replication.site.SiteLink;
-import dev.handover.replication.storage.OfflineLog;
+import dev.handover.replication.site.internal.SiteLink;
+import dev.handover.replication.storage.internal.OfflineLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -138,6 +138,7 @@ class SiteTakeOverTest {
         ReplicaSite site = sites.running
                 .get(id)
                 .node()
+                .internals()
                 .runtime()
                 .replica(TestCluster.GROUP)
                 .site();

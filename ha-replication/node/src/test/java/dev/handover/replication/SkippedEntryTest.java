@@ -13,10 +13,10 @@ import dev.handover.Role;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Running;
-import dev.handover.replication.protocol.FeatureLevels;
-import dev.handover.replication.protocol.SnapshotPosition;
-import dev.handover.replication.recovery.EntrySkip;
+import dev.handover.replication.protocol.internal.FeatureLevels;
+import dev.handover.replication.protocol.internal.SnapshotPosition;
 import dev.handover.replication.recovery.RecoveryRefusedException;
+import dev.handover.replication.recovery.internal.EntrySkip;
 import dev.handover.replication.storage.StorageOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -94,6 +94,7 @@ class SkippedEntryTest {
         return cluster.running
                 .get("a")
                 .node()
+                .internals()
                 .runtime()
                 .replica(GROUP)
                 .appliedState()
@@ -203,7 +204,7 @@ class SkippedEntryTest {
         Running b = cluster.running.get("b");
         b.log().submit(bytes("poison")).get(20, TimeUnit.SECONDS);
         SnapshotPosition applied =
-                b.node().runtime().replica(GROUP).appliedState().position();
+                b.node().internals().runtime().replica(GROUP).appliedState().position();
         b.log().submit(bytes("after")).get(20, TimeUnit.SECONDS);
 
         skip(applied.index(), applied.epoch(), "g"); // while it runs

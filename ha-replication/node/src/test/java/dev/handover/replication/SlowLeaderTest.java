@@ -14,7 +14,7 @@ import dev.handover.continuity.Continuity;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.internal.slowness.TimingReport;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Message;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +94,9 @@ class SlowLeaderTest {
     }
 
     private void skip(Duration time) {
-        cluster.running.values().forEach(one -> one.node().runtime().slowness().skip(time));
+        cluster.running
+                .values()
+                .forEach(one -> one.node().internals().runtime().slowness().skip(time));
     }
 
     @Test
@@ -144,7 +146,7 @@ class SlowLeaderTest {
         Running a = start("a");
         Running b = start("b");
         Continuity.of(b.node()).drills().stop("operator", "sales day").get(20, TimeUnit.SECONDS);
-        Await.until("a knows", () -> !a.node().runtime().peers().allowsAutomaticTransfers());
+        Await.until("a knows", () -> !a.node().internals().runtime().peers().allowsAutomaticTransfers());
         writeThrough(a);
         cluster.logs.slowForce(GROUP, A, SLOW);
         awaitSlow(a);
@@ -167,7 +169,7 @@ class SlowLeaderTest {
         awaitSlow(a);
         awaitReports(3);
         assertThat(transfersBy(a)).isEmpty();
-        assertThat(b.node().runtime().slowness().slowNodes()).isEmpty();
+        assertThat(b.node().internals().runtime().slowness().slowNodes()).isEmpty();
     }
 
     @Test
@@ -204,7 +206,7 @@ class SlowLeaderTest {
                 most.accumulateAndGet(TimingReport.decode(timings.content()).pausedPermille(), Math::max);
             }
         });
-        a.node().runtime().loop().run(() -> sleep(Duration.ofMillis(500)));
+        a.node().internals().runtime().loop().run(() -> sleep(Duration.ofMillis(500)));
         Await.until("a reports a tenth of the last five seconds", () -> most.get() >= 95);
     }
 }

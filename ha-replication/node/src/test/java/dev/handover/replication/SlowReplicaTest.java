@@ -13,7 +13,7 @@ import dev.handover.ReplicaId;
 import dev.handover.Tier;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.TestCluster.Running;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -219,7 +219,7 @@ class SlowReplicaTest {
     /** Its loop does nothing any more until the latch is counted down. */
     private static Latch stopped(Running node) {
         Latch latch = new Latch();
-        node.node().runtime().loop().run(latch::pass);
+        node.node().internals().runtime().loop().run(latch::pass);
         return latch;
     }
 

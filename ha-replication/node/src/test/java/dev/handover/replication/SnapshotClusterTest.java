@@ -142,7 +142,7 @@ class SnapshotClusterTest {
             Await.until("b needs a newer one", () -> cluster.logs.firstIndex(GROUP, NodeId.of("a")) > 500);
             Latch otherGroup = new Latch();
             try (HaNode b = cluster.node("b")) {
-                b.runtime().applier().run(otherGroup::pass);
+                b.internals().runtime().applier().run(otherGroup::pass);
                 CopyingJournal journal = new CopyingJournal();
                 ReplicatedLog log = b.join(GROUP, journal);
                 InSimulation.sleep(Duration.ofSeconds(2));

@@ -20,7 +20,7 @@ class StatusListenersTest {
         try (VotingNodes nodes = new VotingNodes(directory)) {
             HaNode node = nodes.start("a", builder -> {});
             GroupId group = node.join(GroupId.of("orders"), Command::payload).group();
-            Replica replica = node.runtime().replica(group);
+            Replica replica = node.internals().runtime().replica(group);
             AtomicReference<Runnable> change = new AtomicReference<>(() -> {});
             ReplicaContext changing = (ReplicaContext) Proxy.newProxyInstance(
                     getClass().getClassLoader(), new Class<?>[] {ReplicaContext.class}, (proxy, method, arguments) -> {

@@ -5,9 +5,13 @@ import dev.handover.NodeId;
 import dev.handover.TestEnvironment;
 import dev.handover.event.HaEvent;
 import dev.handover.internal.Environment;
-import dev.handover.replication.storage.FaultyDisk;
 import dev.handover.replication.storage.StorageOptions;
+import dev.handover.replication.storage.internal.FaultyDisk;
 import dev.handover.replication.transport.Transport;
+import dev.handover.testkit.internal.memory.InMemoryConfigurationStore;
+import dev.handover.testkit.internal.memory.InMemoryLogStores;
+import dev.handover.testkit.internal.memory.InMemoryNetwork;
+import dev.handover.testkit.internal.memory.TestNodes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -164,10 +168,11 @@ public final class TestCluster implements AutoCloseable {
                 .transport(transports.get())
                 .dataDirectory(onDisk == null ? unused.resolve(id) : onDisk.resolve(id));
         if (onDisk == null) {
-            builder.logStores(logs);
+            TestNodes.logs(builder, logs);
         } else if (faultyDisks != null) {
             FaultyDisk disk = disks.computeIfAbsent(id, name -> new FaultyDisk());
-            builder.logStores((place, group, node, listener) -> disk.open(place, group, node, faultyDisks, listener));
+            TestNodes.logs(
+                    builder, (place, group, node, listener) -> disk.open(place, group, node, faultyDisks, listener));
         }
         settings.accept(builder);
         return builder.start();
@@ -202,7 +207,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     public void crash(String id) {
-        running.remove(id).node.crash();
+        TestNodes.crash(running.remove(id).node);
     }
 
     @Override

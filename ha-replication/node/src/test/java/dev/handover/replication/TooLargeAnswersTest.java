@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.replication.internal.calls.MarkedAnswer;
 import dev.handover.replication.internal.calls.OversizedReply;
 import dev.handover.replication.internal.node.AdminText;
-import dev.handover.replication.protocol.Message.Reply;
-import dev.handover.replication.protocol.Message.Status;
+import dev.handover.replication.protocol.internal.Message.Reply;
+import dev.handover.replication.protocol.internal.Message.Status;
 import org.junit.jupiter.api.Test;
 
 class TooLargeAnswersTest {

@@ -18,7 +18,7 @@ import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.TakeOverStep;
 import dev.handover.event.HaEvent.TransferStep;
 import dev.handover.replication.TestCluster.Running;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -13,6 +13,9 @@ import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.TestCluster.SnapshotJournal;
 import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.internal.site.SiteRequests;
+import dev.handover.testkit.internal.memory.InMemoryConfigurationStore;
+import dev.handover.testkit.internal.memory.InMemoryNetwork;
+import dev.handover.testkit.internal.memory.TestNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,7 +115,7 @@ public final class TwoSites implements AutoCloseable {
     }
 
     public void crash(List<String> ids) {
-        ids.forEach(id -> running.remove(id).node().crash());
+        ids.forEach(id -> TestNodes.crash(running.remove(id).node()));
     }
 
     void cutLink() {
@@ -185,7 +188,7 @@ public final class TwoSites implements AutoCloseable {
     }
 
     public Map<String, Object> ask(String id, GroupId group, String request) throws Exception {
-        NodeRuntime node = running.get(id).node().runtime();
+        NodeRuntime node = running.get(id).node().internals().runtime();
         return SiteRequests.done(group, node.replica(group).site(), node.siteStart(), request)
                 .get(30, TimeUnit.SECONDS);
     }

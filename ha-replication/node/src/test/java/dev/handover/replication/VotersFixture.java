@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.TestEnvironment;
+import dev.handover.testkit.internal.memory.InMemoryNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

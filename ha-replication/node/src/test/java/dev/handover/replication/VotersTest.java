@@ -15,6 +15,7 @@ import dev.handover.Role;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VoterStatus;
 import dev.handover.replication.admin.VoterClient;
+import dev.handover.testkit.internal.memory.TestNodes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -48,7 +49,7 @@ class VotersTest extends VotersFixture {
         assertThatThrownBy(() -> submit(alone, "one")).hasRootCauseInstanceOf(NotLeaderException.class);
         assertThat(nodes.get("a").storeStatus().detail())
                 .contains("voter a: waits until all voters run", "voter b: not connected");
-        nodes.remove("a").crash();
+        TestNodes.crash(nodes.remove("a"));
         List<ReplicatedLog> logs = new ArrayList<>();
         for (String name : new String[] {"a", "b", "c"}) {
             logs.add(begin(name, voters));
@@ -86,12 +87,12 @@ class VotersTest extends VotersFixture {
         Await.until("all vote", () -> status(a).missing().isEmpty());
         assertThat(status(a).canLoseAnother()).isTrue();
         assertThat(status(a).problem()).isEmpty();
-        nodes.remove("b").crash();
+        TestNodes.crash(nodes.remove("b"));
         Await.until("b is missing", () -> status(a).missing().containsKey(NodeId.of("b")));
         assertThat(status(a).canDecide()).isTrue();
         assertThat(status(a).canLoseAnother()).isFalse();
         assertThat(status(a).problem()).contains("voter b: not connected. If another voter fails, failovers wait");
-        nodes.remove("c").crash();
+        TestNodes.crash(nodes.remove("c"));
         Await.until("c is missing", () -> !status(a).canDecide());
         assertThat(status(a).problem()).contains("Most voters are missing");
     }
@@ -179,7 +180,7 @@ class VotersTest extends VotersFixture {
                 .orElseThrow()
                 .getKey();
         logs.remove(leader);
-        nodes.remove(leader).crash();
+        TestNodes.crash(nodes.remove(leader));
         long begun = nanoTime();
         for (ReplicatedLog log : logs.values()) {
             assertThat(submit(log, "two")).isEqualTo("two");

@@ -6,6 +6,8 @@ import dev.handover.TestEnvironment;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VoterStatus;
 import dev.handover.replication.admin.VoterClient;
+import dev.handover.testkit.internal.memory.InMemoryNetwork;
+import dev.handover.testkit.internal.memory.TestNodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,7 +70,7 @@ public final class VotingNodes implements AutoCloseable {
 
     /** Ends a node as a crash of its process would. */
     public void crash(String name) {
-        nodes.remove(name).crash();
+        TestNodes.crash(nodes.remove(name));
     }
 
     /** Connects as an operator's tool does. */

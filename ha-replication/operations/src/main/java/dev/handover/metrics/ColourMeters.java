@@ -3,7 +3,6 @@ package dev.handover.metrics;
 import dev.handover.Registration;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.internal.colours.ReleaseView;
-import dev.handover.replication.internal.node.NodeInternals;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -25,7 +24,7 @@ final class ColourMeters {
     /** Registers the meters until the result is closed. */
     static Registration start(HaNode node, MeterRegistry registry) {
         ColourMeters meters = new ColourMeters(node, registry);
-        return new LateMeters<>(() -> NodeInternals.of(node).colours().views(), ReleaseView::service, meters::register)
+        return new LateMeters<>(() -> node.internals().colours().views(), ReleaseView::service, meters::register)
                 .start(node, registry);
     }
 
@@ -48,7 +47,7 @@ final class ColourMeters {
     }
 
     private static boolean isSet(HaNode node, String service, Predicate<ReleaseView> flag) {
-        return NodeInternals.of(node).colours().views().stream()
+        return node.internals().colours().views().stream()
                 .filter(view -> view.service().equals(service))
                 .anyMatch(flag);
     }

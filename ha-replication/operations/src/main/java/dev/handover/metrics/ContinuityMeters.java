@@ -9,7 +9,6 @@ import dev.handover.continuity.Proof;
 import dev.handover.continuity.Risk;
 import dev.handover.continuity.Trouble;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.node.NodeInternals;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -46,7 +45,7 @@ final class ContinuityMeters {
                             it,
                             failure,
                             proof -> ageSeconds(
-                                    proof, NodeInternals.of(it).environment().now()))));
+                                    proof, it.internals().environment().now()))));
             meters.add(gauge(
                     HandoverMeter.PROOF_GOOD,
                     node,
@@ -103,7 +102,7 @@ final class ContinuityMeters {
     }
 
     private static double lossAgeSeconds(HaNode node) {
-        Instant now = NodeInternals.of(node).environment().now();
+        Instant now = node.internals().environment().now();
         return node.continuity().knownIncidents().stream()
                 .flatMap(incident -> incident.troubles().stream())
                 .filter(trouble -> trouble.kind() == Trouble.Kind.RESTARTED)

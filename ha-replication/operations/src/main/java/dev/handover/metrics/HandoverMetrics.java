@@ -80,7 +80,7 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
         Bound next = new Bound(node, Objects.requireNonNull(registry, "registry"));
         synchronized (bound) {
             if (bound.isEmpty()) {
-                withNode = NodeInternals.of(node).closeWithNode(this);
+                withNode = node.internals().closeWithNode(this);
             }
             bound.add(next);
         }
@@ -322,14 +322,14 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
             ofNode.add(Gauge.builder(
                             HandoverMeter.NOTHING_LIVE.id(),
                             node,
-                            it -> NodeInternals.of(it).colours().outages().isEmpty() ? 0 : 1)
+                            it -> it.internals().colours().outages().isEmpty() ? 0 : 1)
                     .description(HandoverMeter.NOTHING_LIVE.help())
                     .tags("node", node.id().value())
                     .register(registry));
             ofNode.add(Gauge.builder(
                             HandoverMeter.STAND_IN.id(),
                             node,
-                            it -> NodeInternals.of(it).colours().hasStandIn() ? 1 : 0)
+                            it -> it.internals().colours().hasStandIn() ? 1 : 0)
                     .description(HandoverMeter.STAND_IN.help())
                     .tags("node", node.id().value())
                     .register(registry));
@@ -348,7 +348,7 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
             if (since == null) {
                 return Double.NaN;
             }
-            NodeInternals internals = NodeInternals.of(node);
+            NodeInternals internals = node.internals();
             return internals.archivesHistory()
                     ? Duration.between(since, internals.environment().now()).toSeconds()
                     : 0;

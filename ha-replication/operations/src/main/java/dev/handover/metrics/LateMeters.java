@@ -2,7 +2,6 @@ package dev.handover.metrics;
 
 import dev.handover.Registration;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.node.NodeInternals;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Collection;
@@ -35,7 +34,7 @@ final class LateMeters<T> {
     Registration start(HaNode node, MeterRegistry registry) {
         registerNew();
         Registration timer =
-                NodeInternals.of(node).environment().timers().every(CHECK_SECONDS, TimeUnit.SECONDS, this::registerNew);
+                node.internals().environment().timers().every(CHECK_SECONDS, TimeUnit.SECONDS, this::registerNew);
         return () -> {
             timer.close();
             removeFrom(registry);

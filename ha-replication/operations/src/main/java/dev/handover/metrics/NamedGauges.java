@@ -1,6 +1,6 @@
 package dev.handover.metrics;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;

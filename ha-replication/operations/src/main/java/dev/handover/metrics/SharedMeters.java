@@ -5,7 +5,6 @@ import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
-import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.shared.SharedState;
 import dev.handover.shared.SharedStatus;
 import dev.handover.shared.SharedStatus.LockStatus;
@@ -59,7 +58,7 @@ final class SharedMeters {
 
     private SharedMeters(HaNode node, MeterRegistry registry, Tags tags, SharedStatus first) {
         this.node = node;
-        environment = NodeInternals.of(node).environment();
+        environment = node.internals().environment();
         this.registry = registry;
         group = first.group();
         status = first;

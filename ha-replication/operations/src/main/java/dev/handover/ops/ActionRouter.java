@@ -7,12 +7,11 @@ import dev.handover.Registration;
 import dev.handover.TransferRefusedException;
 import dev.handover.internal.ApplicationFutures;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.logging.internal.Passwords;
 import dev.handover.ops.internal.overview.ActionLog;
 import dev.handover.ops.internal.overview.Row;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.register.internal.RegisterGroups;
 import java.io.IOException;
 import java.time.Duration;
@@ -50,7 +49,7 @@ final class ActionRouter {
 
     ActionRouter(HaNode node, Supplier<List<OpsHandler>> handlers, PeerReports peers, ActionHistory history) {
         this.node = node;
-        environment = NodeInternals.of(node).environment();
+        environment = node.internals().environment();
         this.handlers = handlers;
         this.peers = peers;
         this.history = history;
@@ -203,7 +202,7 @@ final class ActionRouter {
 
     /** Sends the request once. It is never repeated, because the action may have run. */
     private CompletableFuture<String> forward(NodeId owner, ActionRequest request, String key) {
-        return NodeInternals.of(node)
+        return node.internals()
                 .operations()
                 .ask(owner, Row.encode(List.of(request.signed(owner, key))), TIMEOUT)
                 .handle((text, failure) -> {

@@ -13,7 +13,6 @@ import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.SiteStatus;
 import dev.handover.replication.internal.colours.ReleaseView;
-import dev.handover.replication.internal.node.NodeInternals;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -46,8 +45,7 @@ final class NodeFindings {
         items.stream().filter(item -> item.level() != OpsLevel.OK).forEach(all::item);
         elections.forEach(all::election);
         BreakerSwitches.of(node).current().forEach(one -> all.found.add(Finding.switched(node.id(), one)));
-        NodeInternals.of(node).colours().views().forEach(view -> view.instances()
-                .forEach(all::finishing));
+        node.internals().colours().views().forEach(view -> view.instances().forEach(all::finishing));
         return all.found;
     }
 

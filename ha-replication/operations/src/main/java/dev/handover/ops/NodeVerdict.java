@@ -7,7 +7,6 @@ import dev.handover.Registration;
 import dev.handover.continuity.Profile;
 import dev.handover.continuity.Profiles;
 import dev.handover.continuity.internal.profile.ProfileSource;
-import dev.handover.continuity.internal.profile.ProfileSources;
 import dev.handover.continuity.internal.risk.ClusterFacts;
 import dev.handover.coordination.Member;
 import dev.handover.event.HaEvent;
@@ -25,7 +24,6 @@ import dev.handover.ops.internal.verdict.Words;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.StoreStatus;
-import dev.handover.replication.internal.node.NodeInternals;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -80,7 +78,7 @@ final class NodeVerdict implements AutoCloseable {
         this.node = node;
         this.environment = environment;
         profiles = node.continuity().profiles();
-        source = ProfileSources.of(profiles);
+        source = profiles.internals();
         lookNanos = environment.nanoTime();
         wantedUntilNanos = lookNanos + FIRST_NANOS;
         part = profiles.part(FindingsPart.NAME, () -> published);
@@ -229,7 +227,7 @@ final class NodeVerdict implements AutoCloseable {
         ClusterFacts.Stored stored = read == null ? ClusterFacts.Stored.NONE : read.stored();
         Map<GroupId, Configuration> configurations = new TreeMap<>(stored.configurations());
         JobBoard.of(node).removedGroups().forEach(group -> configurations.remove(GroupId.of(group)));
-        List<NodeId> connected = NodeInternals.of(node).connected(); // the followers can be a heartbeat behind
+        List<NodeId> connected = node.internals().connected(); // the followers can be a heartbeat behind
         for (GroupId group : node.groups()) {
             GroupStatus status = node.status(group).orElse(null);
             Configuration known = status == null ? null : status.configuration();

@@ -13,7 +13,6 @@ import dev.handover.replication.Consistency;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
-import dev.handover.replication.internal.node.NodeInternals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,7 +80,7 @@ public final class OpsHealth {
         this.confirmTimeout = confirmTimeout;
         timeoutNanos = confirmTimeout.toNanos();
         reuseNanos = reuse.toNanos();
-        environment = NodeInternals.of(node).environment();
+        environment = node.internals().environment();
     }
 
     /**

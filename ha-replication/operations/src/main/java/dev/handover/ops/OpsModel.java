@@ -13,7 +13,7 @@ import dev.handover.jobs.internal.JobStatus;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.leadership.Pausable;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.ops.internal.overview.FindingRows;
 import dev.handover.ops.internal.overview.Questions;
 import dev.handover.ops.internal.overview.Row;
@@ -64,7 +64,7 @@ import org.slf4j.Logger;
  * sample once a second and calls listeners. Commands are not slowed down. The model can be closed before or after the
  * node.
  */
-public final class OpsModel implements AutoCloseable, NodeInternals.PartOwner {
+public final class OpsModel implements AutoCloseable {
     /** Number of lines that the timeline keeps. */
     public static final int MAX_EVENTS = 200;
 
@@ -107,7 +107,7 @@ public final class OpsModel implements AutoCloseable, NodeInternals.PartOwner {
 
     private OpsModel(HaNode node, Duration confirmTimeout, Duration reuse) {
         this.node = node;
-        environment = NodeInternals.of(node).environment();
+        environment = node.internals().environment();
         pauses = new Pauses(environment.nanoTime());
         health = new OpsHealth(node, elections, services, confirmTimeout, reuse);
         verdict = new NodeVerdict(node, environment);
@@ -119,12 +119,12 @@ public final class OpsModel implements AutoCloseable, NodeInternals.PartOwner {
         responders = environment.newPool(node.id() + "-ops-answers", 2, Duration.ofSeconds(5));
         sampler = new Sampler(environment, node.id(), this::tick, this::notifyListeners);
         events = node.events().subscribe(this::accept);
-        questions = NodeInternals.of(node).operations().respond(text -> CompletableFuture.completedFuture(
+        questions = node.internals().operations().respond(text -> CompletableFuture.completedFuture(
                         Row.decode(text).get(0))
                 .thenComposeAsync(this::answer, responders)
                 .thenApply(Row::encode));
         sampler.start();
-        withNode = NodeInternals.of(node).closeWithNode(this);
+        withNode = node.internals().closeWithNode(this);
     }
 
     /**
@@ -420,15 +420,12 @@ public final class OpsModel implements AutoCloseable, NodeInternals.PartOwner {
     }
 
     /**
-     * Has the node close something that uses this model.
+     * Returns what Handover's other modules need of the model's node. Not for applications.
      *
-     * @deprecated Not meant for applications. Close the part before the node.
      * @hidden
      */
-    @Deprecated
-    @Override
-    public Registration closeWithNode(AutoCloseable part) {
-        return NodeInternals.of(node).closeWithNode(part);
+    public NodeInternals internals() {
+        return node.internals();
     }
 
     /** Ends the thread and all calls of listeners. Closing the node calls it. Closing twice has no effect. */

@@ -1,7 +1,7 @@
 package dev.handover.ops;
 
 import dev.handover.GroupId;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.HaNode;
 import dev.handover.shared.SharedState;
 import dev.handover.shared.SharedStatus;

@@ -17,7 +17,6 @@ import dev.handover.ops.internal.overview.ReleaseRows;
 import dev.handover.ops.internal.overview.Row;
 import dev.handover.ops.internal.verdict.HostNames;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.node.NodeInternals;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -55,10 +54,10 @@ final class Overview {
         this.node = node;
         this.peers = peers;
         this.actions = actions;
-        environment = NodeInternals.of(node).environment();
+        environment = node.internals().environment();
         started = environment.now();
         wantedUntilNanos = environment.nanoTime();
-        name = NodeInternals.of(node).operations().cluster();
+        name = node.internals().operations().cluster();
         switches = BreakerSwitches.of(node).watch();
         backup = new BackupRecord(node, environment);
         reads = List.of(
@@ -135,13 +134,13 @@ final class Overview {
         rows.add(new Row("service")
                 .with("name", name.equals("default") ? "" : name)
                 .with("host", hosts.apply(node.id())));
-        NodeInternals.of(node).colours().views().forEach(view -> rows.addAll(ReleaseRows.of(view, hosts)));
+        node.internals().colours().views().forEach(view -> rows.addAll(ReleaseRows.of(view, hosts)));
         rows.addAll(JobRows.of(jobs, hosts));
         rows.addAll(GuardRows.sum(reported));
         rows.addAll(BackupRows.of(archives(), profile().map(Profile::archive).orElse(""), backup.since()));
         rows.addAll(Row.select(reported, Changes.TABLE));
         rows.addAll(Changes.of(node.continuity().knownIncidents(), hosts));
-        if (NodeInternals.of(node).colours().isEmpty()) {
+        if (node.internals().colours().isEmpty()) {
             rows.addAll(Changes.ofVersions(instances));
         }
         Optional.ofNullable(storeAwaySince).map(Changes::storeAway).ifPresent(rows::add);

@@ -2,11 +2,10 @@ package dev.handover.ops;
 
 import dev.handover.NodeId;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.ops.internal.overview.Questions;
 import dev.handover.ops.internal.overview.Row;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.node.NodeInternals;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,14 +35,14 @@ final class PeerReports {
 
     /** Asks all nodes. The result completes within three seconds, and never fails. */
     CompletableFuture<Void> refresh() {
-        List<NodeId> peers = NodeInternals.of(node).connected();
+        List<NodeId> peers = node.internals().connected();
         reports.keySet().retainAll(peers);
         return CompletableFuture.allOf(peers.stream().map(this::ask).toArray(CompletableFuture<?>[]::new));
     }
 
     private CompletableFuture<?> ask(NodeId peer) {
         long now = environment.nanoTime();
-        return NodeInternals.of(node)
+        return node.internals()
                 .operations()
                 .ask(peer, Questions.of(Questions.REPORT), TIMEOUT)
                 .thenAccept(text -> reports.merge(
@@ -60,7 +59,7 @@ final class PeerReports {
     /** Returns the reports that are at most some seconds old. */
     SortedMap<NodeId, List<Row>> current() {
         SortedMap<NodeId, List<Row>> current = new TreeMap<>();
-        for (NodeId peer : NodeInternals.of(node).connected()) {
+        for (NodeId peer : node.internals().connected()) {
             Report report = reports.get(peer);
             if (report != null && environment.nanoTime() - report.askedNanos() < VALID_NANOS) {
                 current.put(peer, report.rows());

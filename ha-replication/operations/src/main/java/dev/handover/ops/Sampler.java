@@ -3,7 +3,7 @@ package dev.handover.ops;
 import dev.handover.NodeId;
 import dev.handover.internal.Environment;
 import dev.handover.internal.ManagedThread;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 

@@ -53,15 +53,15 @@ class ArchivePageTest {
             }
             """;
 
-    /** A restore by a program, for which the page refers to {@link Restore}. */
+    /** A restore by a program, for which the page refers to {@code Restore}. */
     private static final String RESTORE =
             """
             import dev.handover.GroupId;
             import dev.handover.archive.ArchiveKeys;
             import dev.handover.archive.ArchiveStore;
             import dev.handover.archive.ArchiveStores;
-            import dev.handover.archive.Restore;
-            import dev.handover.archive.RestorePlan;
+            import dev.handover.archive.internal.reader.Restore;
+            import dev.handover.archive.internal.reader.RestorePlan;
             import java.nio.file.Path;
             import java.util.List;
 

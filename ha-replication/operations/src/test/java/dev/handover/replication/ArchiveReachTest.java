@@ -2,7 +2,7 @@ package dev.handover.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.archive.FileArchiveStore;
+import dev.handover.archive.internal.store.FileArchiveStore;
 import dev.handover.testkit.internal.files.SimulatedDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;

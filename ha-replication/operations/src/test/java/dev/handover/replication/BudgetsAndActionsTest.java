@@ -22,6 +22,7 @@ import dev.handover.metrics.HandoverMetrics;
 import dev.handover.ops.OpsItem;
 import dev.handover.ops.OpsModel;
 import dev.handover.replication.TestCluster.Running;
+import dev.handover.testkit.internal.memory.TestNodes;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.lang.reflect.Method;
 import java.net.URL;
@@ -77,8 +78,9 @@ class BudgetsAndActionsTest {
     }
 
     private Running start(String id, int priority) throws Exception {
-        cluster.settings = builder ->
-                builder.wallClock(millis::get).priority(priority).continuityTargets(Targets.NONE.withAvailability(99));
+        cluster.settings = builder -> TestNodes.clock(builder, millis::get)
+                .priority(priority)
+                .continuityTargets(Targets.NONE.withAvailability(99));
         return cluster.startInSync(id).get(0);
     }
 

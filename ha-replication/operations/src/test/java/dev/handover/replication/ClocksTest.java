@@ -13,6 +13,7 @@ import dev.handover.internal.Environment;
 import dev.handover.metrics.HandoverMetrics;
 import dev.handover.ops.OpsItem;
 import dev.handover.ops.OpsModel;
+import dev.handover.testkit.internal.memory.TestNodes;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +47,8 @@ class ClocksTest {
     @Test
     void shouldNameTheNodeWhoseClockIsWrongUntilItIsRight() throws Exception {
         HaNode a = start("a");
-        cluster.settings = builder -> builder.wallClock(() -> environment.currentTimeMillis() + aheadMillis.get());
+        cluster.settings =
+                builder -> TestNodes.clock(builder, () -> environment.currentTimeMillis() + aheadMillis.get());
         HaNode b = start("b");
         Await.until("b knows", () -> !Continuity.of(b).clocks().wrong().isEmpty());
 

@@ -11,6 +11,7 @@ import dev.handover.testkit.internal.SimulatedProcess;
 import dev.handover.testkit.internal.Simulator;
 import dev.handover.testkit.internal.database.SimulatedDatabase;
 import dev.handover.testkit.internal.files.SimulatedDisk;
+import dev.handover.testkit.internal.memory.TestNodes;
 import dev.handover.testkit.internal.network.SimulatedNetwork;
 import java.nio.file.Path;
 import java.time.Duration;

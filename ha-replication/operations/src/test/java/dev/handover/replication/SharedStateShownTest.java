@@ -15,7 +15,6 @@ import dev.handover.ops.OpsItem;
 import dev.handover.ops.OpsModel;
 import dev.handover.shared.SharedLock;
 import dev.handover.shared.SharedState;
-import dev.handover.shared.internal.adapters.SharedAccess;
 import io.micrometer.core.instrument.Gauge;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,7 +79,7 @@ class SharedStateShownTest {
         there.map("prices").put("tea", "3.20");
         there.map("prices").put("milk", "1.10");
         there.counter("invoices").add(7);
-        SharedAccess.of(here).refusals().sessionsEvicted(3);
+        here.internals().refusals().sessionsEvicted(3);
         Await.until("a call waits", () -> gauge("handover.shared.lock.waiting", "lock", "billing") == 1);
         Await.until("the counter is there", () -> gauge("handover.shared.counters") == 1);
 

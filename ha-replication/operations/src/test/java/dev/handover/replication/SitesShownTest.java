@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.archive.ArchiveSettings;
-import dev.handover.archive.FileArchiveStore;
+import dev.handover.archive.internal.store.FileArchiveStore;
 import dev.handover.continuity.Dependency;
 import dev.handover.continuity.Risk;
 import dev.handover.metrics.HandoverMetrics;

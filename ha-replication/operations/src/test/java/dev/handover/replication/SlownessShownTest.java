@@ -61,7 +61,7 @@ class SlownessShownTest {
                     return speed(ops).detail().startsWith("well for ");
                 });
                 Await.until("it is no longer slow", () -> {
-                    a.node().runtime().slowness().skip(Duration.ofMinutes(1));
+                    a.node().internals().runtime().slowness().skip(Duration.ofMinutes(1));
                     return speed(ops).level() == OpsLevel.OK;
                 });
                 assertThat(metrics.scrape()).contains("handover_slow{node=\"a\"} 0.0");

@@ -113,6 +113,7 @@ class StalledLeaderTest {
         cluster.store.reachable(false);
         a.log().submit(bytes("two")).get(20, TimeUnit.SECONDS);
         a.node()
+                .internals()
                 .runtime()
                 .pauses()
                 .beat(environment.nanoTime(), environment.currentTimeMillis() + PauseDetector.LONG_MILLIS);

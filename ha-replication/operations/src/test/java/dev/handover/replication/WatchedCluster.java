@@ -3,7 +3,7 @@ package dev.handover.replication;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.archive.ArchiveSettings;
-import dev.handover.archive.FileArchiveStore;
+import dev.handover.archive.internal.store.FileArchiveStore;
 import dev.handover.coordination.MemberAttributes;
 import dev.handover.ops.OpsModel;
 import dev.handover.ops.OpsVerdict;

@@ -1,6 +1,6 @@
 package dev.handover.archive;
 
-import static dev.handover.archive.RestoreTestArchive.GROUP;
+import static dev.handover.archive.internal.reader.RestoreTestArchive.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,8 +1,8 @@
 package dev.handover.archive;
 
-import static dev.handover.archive.RestoreTestArchive.GROUP;
-import static dev.handover.archive.RestoreTestArchive.awaitNextMillisecond;
-import static dev.handover.archive.RestoreTestArchive.commands;
+import static dev.handover.archive.internal.reader.RestoreTestArchive.GROUP;
+import static dev.handover.archive.internal.reader.RestoreTestArchive.awaitNextMillisecond;
+import static dev.handover.archive.internal.reader.RestoreTestArchive.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,17 +10,18 @@ import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.TestEnvironment;
+import dev.handover.archive.internal.reader.RestoreTestArchive;
 import dev.handover.archive.rehearsal.Rehearsal;
 import dev.handover.archive.rehearsal.RehearsalReport;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;
 import dev.handover.replication.Command;
-import dev.handover.replication.InMemoryConfigurationStore;
-import dev.handover.replication.InPlaceStateMachine;
 import dev.handover.replication.Simulated;
 import dev.handover.replication.SimulatedTests;
 import dev.handover.replication.StateMachine;
-import dev.handover.replication.recovery.CommittedPosition;
+import dev.handover.replication.internal.InPlaceStateMachine;
+import dev.handover.replication.recovery.internal.CommittedPosition;
+import dev.handover.testkit.internal.memory.InMemoryConfigurationStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

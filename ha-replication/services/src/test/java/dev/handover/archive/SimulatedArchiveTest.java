@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.archive.internal.store.FileArchiveStore;
 import dev.handover.archive.rehearsal.Rehearsal;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;

@@ -14,7 +14,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Gives adapters the parts of a shared state that they need. */
-final class AdapterAccess extends SharedAccess {
+final class AdapterAccess implements SharedAccess {
     private final SharedClient calls;
     private final SharedMachine machine;
     private final Updates updates;

@@ -1,6 +1,6 @@
 package dev.handover.shared;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.shared.BurstReport.Charge;
 import dev.handover.shared.BurstReport.Part;
 import dev.handover.shared.KeyedLimits.Debt;

@@ -3,7 +3,7 @@ package dev.handover.shared;
 import dev.handover.Registration;
 import dev.handover.internal.Environment;
 import dev.handover.internal.ManagedThread;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.shared.SharedContent.Entry;
 import java.util.Arrays;
 import java.util.HashMap;

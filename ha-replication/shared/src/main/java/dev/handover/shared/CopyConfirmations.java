@@ -1,7 +1,7 @@
 package dev.handover.shared;
 
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.Consistency;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

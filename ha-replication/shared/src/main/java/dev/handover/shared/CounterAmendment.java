@@ -11,11 +11,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Sets a counter in a restored shared state. For the modules of Handover. Not thread-safe.
- *
- * @hidden
+ * Sets a counter in a restored shared state. Not thread-safe.
  */
-public final class CounterAmendment implements RestoreCleanup {
+final class CounterAmendment implements RestoreCleanup {
     private final Request.Reset request;
     private final Consumer<Map<String, Long>> check;
     /** It includes additions that the replicas have not applied, such as those of a failed transaction. */
@@ -29,7 +27,7 @@ public final class CounterAmendment implements RestoreCleanup {
      * @param isSharedState whether the group is known to be one
      * @param check gets the present counters, and throws to refuse the command
      */
-    public CounterAmendment(String counter, long value, boolean isSharedState, Consumer<Map<String, Long>> check) {
+    CounterAmendment(String counter, long value, boolean isSharedState, Consumer<Map<String, Long>> check) {
         request = new Request.Reset(counter, value);
         this.isSharedState = isSharedState;
         this.check = check;

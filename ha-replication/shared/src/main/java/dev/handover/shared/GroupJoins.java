@@ -4,7 +4,6 @@ import dev.handover.GroupId;
 import dev.handover.HandoverException;
 import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.node.NodeInternals;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,7 +38,7 @@ final class GroupJoins {
 
     /** Runs the attempt after those of other threads. If one of them cannot reach the group, this call fails too. */
     static <T> T inTurn(HaNode node, GroupId group, Supplier<T> attempt) {
-        return NodeInternals.of(node)
+        return node.internals()
                 .environment()
                 .shared(GroupJoins.class, GroupJoins::new)
                 .run(new Key(node, group), attempt);

@@ -1,7 +1,7 @@
 package dev.handover.shared;
 
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

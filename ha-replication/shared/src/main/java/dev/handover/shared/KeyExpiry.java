@@ -2,7 +2,7 @@ package dev.handover.shared;
 
 import dev.handover.Role;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

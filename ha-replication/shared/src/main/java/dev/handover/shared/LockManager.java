@@ -7,7 +7,7 @@ import dev.handover.OverloadedException;
 import dev.handover.RedundancyException;
 import dev.handover.ReplicaClosedException;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.Session;
 import dev.handover.replication.internal.HostedStateMachine.Host;
 import dev.handover.shared.LockTable.Claim;

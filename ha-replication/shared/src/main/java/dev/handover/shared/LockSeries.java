@@ -1,6 +1,6 @@
 package dev.handover.shared;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.Consistency;
 import dev.handover.shared.LockTable.Claim;
 import dev.handover.shared.LockTable.LockState;

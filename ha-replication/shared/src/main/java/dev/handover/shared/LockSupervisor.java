@@ -5,7 +5,7 @@ import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.Role;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.internal.HostedStateMachine.Host;
 import dev.handover.shared.LockTable.Process;

@@ -1,7 +1,7 @@
 package dev.handover.shared;
 
 import dev.handover.replication.Command;
-import dev.handover.replication.site.Turns;
+import dev.handover.replication.site.internal.Turns;
 import dev.handover.shared.internal.inspection.Item;
 import java.util.ArrayList;
 import java.util.List;

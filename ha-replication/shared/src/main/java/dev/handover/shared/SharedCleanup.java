@@ -21,12 +21,9 @@ import java.util.stream.Stream;
 
 /**
  * Removes HTTP sessions, cache entries and held locks from a restored shared state. Each may have ended in the changes
- * that are lost. It keeps no values in memory, and has no commands for other state machines. For the modules of
- * Handover.
- *
- * @hidden
+ * that are lost. It keeps no values in memory, and has no commands for other state machines.
  */
-public final class SharedCleanup implements RestoreCleanup {
+final class SharedCleanup implements RestoreCleanup {
     private static final byte[] HEADER =
             ByteBuffer.allocate(Integer.BYTES).putInt(RequestCodec.HEADER).array();
 
@@ -35,9 +32,6 @@ public final class SharedCleanup implements RestoreCleanup {
 
     /** These are removed one by one, because only a group with caches is known to have the level for a batch. */
     private final Map<String, Set<String>> keysByMap = new TreeMap<>();
-
-    /** Creates the cleanup for one group. */
-    public SharedCleanup() {}
 
     @Override
     public void snapshot(InputStream state) throws IOException {

@@ -6,17 +6,20 @@ import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
+import dev.handover.replication.internal.RestoreCleanup;
 import dev.handover.replication.typed.Codec;
 import dev.handover.shared.internal.adapters.SharedAccess;
 import dev.handover.shared.internal.locks.ThreadLocks;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -36,11 +39,6 @@ import org.jspecify.annotations.Nullable;
  * a listener of the node).
  */
 public final class SharedState {
-    static {
-        SharedAccess.install(
-                state -> new AdapterAccess(state.calls, state.machine, state.updates, state.earlySessions));
-    }
-
     private static final String GROUP = "shared";
     private static final int LONGEST_LIMIT_NAME = 1000;
 
@@ -472,6 +470,34 @@ public final class SharedState {
 
     LockManager locks() {
         return locks;
+    }
+
+    /**
+     * Returns what the adapters for sessions, caches and locks need. Not for applications.
+     *
+     * @hidden
+     */
+    public SharedAccess internals() {
+        return new AdapterAccess(calls, machine, updates, earlySessions);
+    }
+
+    /**
+     * Returns what removes HTTP sessions, cache entries and held locks from a restored group. Not for applications.
+     *
+     * @hidden
+     */
+    public static RestoreCleanup restoreCleanup() {
+        return new SharedCleanup();
+    }
+
+    /**
+     * Returns what sets a counter in a restored group. Not for applications.
+     *
+     * @hidden
+     */
+    public static RestoreCleanup counterAmendment(
+            String counter, long value, boolean isSharedState, Consumer<Map<String, Long>> check) {
+        return new CounterAmendment(counter, value, isSharedState, check);
     }
 
     @Override

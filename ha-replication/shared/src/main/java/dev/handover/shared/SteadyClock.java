@@ -1,6 +1,6 @@
 package dev.handover.shared;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

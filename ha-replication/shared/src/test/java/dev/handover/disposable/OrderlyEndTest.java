@@ -12,7 +12,7 @@ import dev.handover.NodeId;
 import dev.handover.Role;
 import dev.handover.Tier;
 import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.FileArchiveStore;
+import dev.handover.archive.internal.store.FileArchiveStore;
 import dev.handover.disposable.Pods.Pod;
 import dev.handover.replication.HaNode;
 import dev.handover.shared.SharedState;

@@ -8,7 +8,7 @@ import dev.handover.GroupId;
 import dev.handover.disposable.Pods.Pod;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.database.DatabaseStore;
-import dev.handover.replication.recovery.EntrySkip;
+import dev.handover.replication.recovery.internal.EntrySkip;
 import dev.handover.replication.recovery.internal.StoppedEntry;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;

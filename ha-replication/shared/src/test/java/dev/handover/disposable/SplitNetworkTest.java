@@ -7,7 +7,6 @@ import dev.handover.Role;
 import dev.handover.Tier;
 import dev.handover.archive.internal.database.ArchiveTable;
 import dev.handover.disposable.Pods.Pod;
-import dev.handover.replication.internal.node.NodeInternals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +89,7 @@ class SplitNetworkTest {
     void shouldStayWithTheLiveColour() {
         Pod leader = split(1, 2).get(0);
         leader.call(() -> {
-            NodeInternals.of(leader.node).colours().add("shop", List.of(STATE), false);
+            leader.node.internals().colours().add("shop", List.of(STATE), false);
             leader.node.favour(STATE, Set.of(leader.node.id()));
             return true;
         });

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.handover.disposable.Pods.Pod;
-import dev.handover.replication.TestNodes;
 import dev.handover.replication.database.internal.DatabaseException;
 import dev.handover.replication.database.internal.Row;
 import dev.handover.replication.database.internal.StoreTable;
-import dev.handover.replication.register.Ballot;
-import dev.handover.replication.register.GroupRecord;
-import dev.handover.replication.register.Register;
+import dev.handover.replication.register.internal.Ballot;
+import dev.handover.replication.register.internal.GroupRecord;
+import dev.handover.replication.register.internal.Register;
+import dev.handover.testkit.internal.memory.TestNodes;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;

@@ -8,7 +8,7 @@ import dev.handover.replication.StateSnapshot;
 import dev.handover.replication.history.Linearizability;
 import dev.handover.replication.history.Operation;
 import dev.handover.replication.history.Verdict;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import dev.handover.replication.simulator.SimService;
 import dev.handover.shared.LockTable.Claim;
 import dev.handover.shared.LockTable.LockState;

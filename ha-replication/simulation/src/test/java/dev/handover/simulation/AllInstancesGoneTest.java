@@ -6,10 +6,10 @@ import dev.handover.Role;
 import dev.handover.Tier;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.RestoreHistory;
 import dev.handover.archive.internal.database.ArchiveTable;
 import dev.handover.archive.internal.database.DatabaseArchiveStore;
 import dev.handover.archive.internal.database.ReplacedStates;
+import dev.handover.archive.internal.reader.RestoreHistory;
 import dev.handover.archive.internal.restore.WantedState;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.ErrorBudget;
@@ -19,7 +19,6 @@ import dev.handover.continuity.Targets;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.internal.recover.RestoreRequest;
 import dev.handover.replication.internal.recover.TableRestore;
-import dev.handover.shared.SharedCleanup;
 import dev.handover.shared.SharedState;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import dev.handover.testkit.internal.database.SimulatedDatabase;
@@ -110,7 +109,7 @@ class AllInstancesGoneTest {
             RestoreRequest request =
                     new RestoreRequest(RestoreHistory.groups(table).get(0), false, false, false, List.of());
             TableRestore.plan(store, table, WantedState.newest(ArchiveSettings.of(table)), request, remark -> {})
-                    .carryOut("operator", SharedCleanup::new, group -> progress -> {});
+                    .carryOut("operator", SharedState::restoreCleanup, group -> progress -> {});
             ReplacedStates scratch = new ReplacedStates(table, "rehearsal");
             scratch.asScratch();
             scratch.putIfAbsent("copy", InputStream.nullInputStream());

@@ -3,7 +3,7 @@ package dev.handover.simulation;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.FileArchiveStore;
+import dev.handover.archive.internal.store.FileArchiveStore;
 import dev.handover.io.internal.FileSystemRules;
 import dev.handover.testkit.internal.SimulatedProcess;
 import dev.handover.testkit.internal.files.SimulatedDisk;

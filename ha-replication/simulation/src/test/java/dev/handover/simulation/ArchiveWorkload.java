@@ -3,12 +3,12 @@ package dev.handover.simulation;
 import dev.handover.GroupId;
 import dev.handover.archive.ArchiveStatus;
 import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.ArchiveVerification;
-import dev.handover.archive.RestoreHistory;
+import dev.handover.archive.internal.reader.ArchiveVerification;
+import dev.handover.archive.internal.reader.RestoreHistory;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.GroupStatus;
-import dev.handover.replication.TestNodes;
+import dev.handover.testkit.internal.memory.TestNodes;
 import java.util.List;
 
 /** After the faults, the archive catches up, has every state, and can be verified. */

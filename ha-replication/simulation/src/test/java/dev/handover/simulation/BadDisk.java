@@ -2,7 +2,7 @@ package dev.handover.simulation;
 
 import dev.handover.GroupId;
 import dev.handover.Role;
-import dev.handover.replication.protocol.RebuildAdvice;
+import dev.handover.replication.protocol.internal.RebuildAdvice;
 import dev.handover.simulation.Disturbances.Kind;
 import dev.handover.simulation.Disturbances.Period;
 import dev.handover.testkit.internal.files.SimulatedDisk;

@@ -8,7 +8,7 @@ final class ComparisonMutations {
 
     private static final String OUTCOMES = "comparison/Outcomes";
     private static final String COMPARISON = "AnswerComparison";
-    private static final String TRANSFER = "protocol/Transfer";
+    private static final String TRANSFER = "protocol/internal/Transfer";
 
     static final List<NodeMutation> ALL = List.of(
             life("o1-records-come-late", COMPARISON, "recorder.record(); // not if", "// not if"),

@@ -158,7 +158,7 @@ final class DisposableMutations {
             NodeMutation.of(
                     "l5-partner-is-enough",
                     WrittenThrough.class,
-                    "protocol/WriteThrough",
+                    "protocol/internal/WriteThrough",
                     "!WriteThroughIds.appliesTo(stored)",
                     "stored.inSync().size() > 1"),
             NodeMutation.of(

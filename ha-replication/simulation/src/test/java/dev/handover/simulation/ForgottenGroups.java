@@ -2,7 +2,7 @@ package dev.handover.simulation;
 
 import dev.handover.GroupId;
 import dev.handover.coordination.ConfigurationStore;
-import dev.handover.replication.recovery.GroupRemoval;
+import dev.handover.replication.recovery.internal.GroupRemoval;
 import dev.handover.simulation.Disturbances.Kind;
 import dev.handover.simulation.Disturbances.Period;
 import java.net.InetSocketAddress;

@@ -1,7 +1,6 @@
 package dev.handover.simulation;
 
 import dev.handover.Registration;
-import dev.handover.coordination.InMemoryRecords;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
@@ -21,6 +20,7 @@ import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.testkit.internal.SimulatedProcess;
 import dev.handover.testkit.internal.Simulator;
+import dev.handover.testkit.internal.memory.InMemoryRecords;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;

@@ -24,7 +24,7 @@ final class JobMutations {
                     "release-moves-a-running-job",
                     HarmlessEvents.class,
                     "Alignment",
-                    "&& !NodeInternals.of(instance.node()).runs().of(log.group()).isFinishing()",
+                    "&& !instance.node().internals().runs().of(log.group()).isFinishing()",
                     ""),
             NodeMutation.of(
                     "release-moves-a-running-partition",

@@ -21,8 +21,8 @@ final class OperatorMutations {
             """;
 
     static final List<NodeMutation> ALL = List.of(
-            NodeMutation.of("voters-founded-twice", LostVoters.class, "voters/Switchboard", PREVENT, ""),
-            NodeMutation.of("history-twice", LostVoters.class, "voters/Switchboard", PREVENT, "")
+            NodeMutation.of("voters-founded-twice", LostVoters.class, "voters/internal/Switchboard", PREVENT, ""),
+            NodeMutation.of("history-twice", LostVoters.class, "voters/internal/Switchboard", PREVENT, "")
                     .and(
                             "NewGroupCheck",
                             "holders.isEmpty() ? unlessArchived(found) : unlessHeld(holders)",

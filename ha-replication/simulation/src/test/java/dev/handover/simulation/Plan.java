@@ -2,8 +2,8 @@ package dev.handover.simulation;
 
 import dev.handover.replication.HaNode;
 import dev.handover.replication.internal.settings.Topology;
-import dev.handover.replication.protocol.ReplicaLimit;
-import dev.handover.replication.protocol.SpareSetting.Wish;
+import dev.handover.replication.protocol.internal.ReplicaLimit;
+import dev.handover.replication.protocol.internal.SpareSetting.Wish;
 import dev.handover.replication.storage.StorageOptions;
 import java.time.Duration;
 import java.util.List;

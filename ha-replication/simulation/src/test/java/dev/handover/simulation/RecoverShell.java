@@ -12,7 +12,7 @@ import dev.handover.replication.internal.recover.RecoveryChoices;
 import dev.handover.replication.internal.recover.RecoverySettings;
 import dev.handover.replication.recovery.internal.PortProbe;
 import dev.handover.replication.transport.Transport;
-import dev.handover.replication.voters.Voters;
+import dev.handover.replication.voters.internal.Voters;
 import dev.handover.testkit.internal.SimulatedProcess;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -2,7 +2,7 @@ package dev.handover.simulation;
 
 import dev.handover.NodeId;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.admin.AdminClient;
+import dev.handover.replication.admin.internal.AdminClient;
 import dev.handover.replication.transport.Transport;
 import dev.handover.simulation.Disturbances.Kind;
 import dev.handover.simulation.Disturbances.Period;

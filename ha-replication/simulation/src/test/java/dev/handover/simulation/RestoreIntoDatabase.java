@@ -11,7 +11,7 @@ import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.internal.recover.RefusalException;
 import dev.handover.replication.internal.recover.RestoreRequest;
 import dev.handover.replication.internal.recover.TableRestore;
-import dev.handover.shared.SharedCleanup;
+import dev.handover.shared.SharedState;
 import dev.handover.simulation.Disturbances.Kind;
 import dev.handover.simulation.Disturbances.Period;
 import dev.handover.testkit.internal.Simulator;
@@ -130,7 +130,7 @@ final class RestoreIntoDatabase implements Procedure {
                                 source == Source.TABLE ? table : new ReplacedStates(table, ReplacedStates.LOCATION));
                 WantedState wanted = new WantedState(archive, List.of(), null, time);
                 TableRestore.plan(store, table, wanted, RestoreRequest.all(onlyLost), world::note)
-                        .carryOut("operator", SharedCleanup::new, group -> progress -> {});
+                        .carryOut("operator", SharedState::restoreCleanup, group -> progress -> {});
                 return true;
             } catch (RefusalException e) {
                 if (onlyLost && e.getMessage().startsWith("no recovery is needed")) {

@@ -18,7 +18,7 @@ import dev.handover.replication.database.internal.StoreTable;
 import dev.handover.replication.internal.recover.RefusalException;
 import dev.handover.replication.internal.recover.RestoreRequest;
 import dev.handover.replication.internal.recover.TableRestore;
-import dev.handover.shared.SharedCleanup;
+import dev.handover.shared.SharedState;
 import dev.handover.testkit.internal.SimulatedProcess;
 import dev.handover.testkit.internal.Simulator;
 import java.io.IOException;
@@ -201,7 +201,7 @@ final class RestoreNight implements AutoCloseable {
                         archive == null ? new ReplacedStates(table, ReplacedStates.LOCATION) : archive.apply(tool);
                 WantedState wanted = new WantedState(ArchiveSettings.of(from), List.of(), null, time);
                 TableRestore.plan(store, table, wanted, request, remark -> {})
-                        .carryOut("ada", SharedCleanup::new, group -> progress -> {});
+                        .carryOut("ada", SharedState::restoreCleanup, group -> progress -> {});
                 return End.DONE;
             } catch (RefusalException e) {
                 refusal = e;

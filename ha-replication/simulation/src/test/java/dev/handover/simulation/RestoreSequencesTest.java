@@ -8,7 +8,7 @@ import dev.handover.Tier;
 import dev.handover.archive.internal.cluster.BackupNotes;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.internal.recover.RestoreRequest;
-import dev.handover.replication.recovery.EntrySkip;
+import dev.handover.replication.recovery.internal.EntrySkip;
 import dev.handover.simulation.RestoreNight.End;
 import dev.handover.testkit.internal.Simulator;
 import dev.handover.testkit.internal.database.SimulatedDatabase;

@@ -9,7 +9,7 @@ import dev.handover.Tier;
 import dev.handover.replication.internal.settings.Guarantees.Writes;
 import dev.handover.replication.internal.settings.Topology;
 import dev.handover.replication.internal.settings.Topology.Reads;
-import dev.handover.replication.protocol.SpareSetting.Wish;
+import dev.handover.replication.protocol.internal.SpareSetting.Wish;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -3,8 +3,8 @@ package dev.handover.testkit;
 import dev.handover.NodeId;
 import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.InMemoryNetwork;
-import dev.handover.replication.TestNodes;
+import dev.handover.testkit.internal.memory.InMemoryNetwork;
+import dev.handover.testkit.internal.memory.TestNodes;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package dev.handover.testkit;
 import dev.handover.GroupId;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.context.AnswerObserver;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;

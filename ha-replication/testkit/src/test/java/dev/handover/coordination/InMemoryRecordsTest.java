@@ -1,5 +1,6 @@
 package dev.handover.coordination;
 
+import dev.handover.testkit.internal.memory.InMemoryRecords;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;

@@ -130,11 +130,11 @@ class OldestLibrariesIT {
         problems.values().removeIf(OldestLibrariesIT::isOnlyTheBreakersClock);
         assertThat(problems)
                 .containsOnlyKeys(
-                        "dev.handover.logging.Loggers", // creates the next one only with SLF4J 2
-                        "dev.handover.logging.OneLineLogger",
+                        "dev.handover.logging.internal.Loggers", // creates the next one only with SLF4J 2
+                        "dev.handover.logging.internal.OneLineLogger",
                         "dev.handover.netty.internal.EventLoops$Netty42",
-                        "dev.handover.election.zookeeper.EnsembleServer", // refuses to run the next one
-                        "dev.handover.election.zookeeper.EnsemblePeer$Admission",
+                        "dev.handover.election.zookeeper.internal.EnsembleServer", // refuses to run the next one
+                        "dev.handover.election.zookeeper.internal.EnsemblePeer$Admission",
                         "dev.handover.election.zookeeper.ZooKeeperOperation$1"); // a switch skips missing constants
         assertThat(build.linkageProblems("spring", BOOT_3).keySet())
                 .noneMatch(name -> name.contains(".shedlock.") || name.contains("ShedLock"));

@@ -4,11 +4,9 @@ import dev.handover.Registration;
 import dev.handover.Role;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.node.LeadershipInternals;
-import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.spring.internal.lifecycle.HandoverLifecycle;
 import dev.handover.spring.internal.lifecycle.ManagedLog;
 import dev.handover.spring.internal.lifecycle.NodeElections;
@@ -57,18 +55,12 @@ final class LeadershipPublisher implements ApplicationListener<HandoverLifecycle
         AtomicLong led = new AtomicLong();
         Runnable publish = () -> {
             synchronized (changes) {
-                changes.now(
-                        led.get() == 0
-                                        || LeadershipInternals.of(log.leadership())
-                                                .isHeldBack()
-                                ? 0
-                                : led.get());
+                changes.now(led.get() == 0 || log.leadership().internals().isHeldBack() ? 0 : led.get());
             }
         };
         context.getBeanProvider(HaNode.class)
-                .ifUnique(node ->
-                        registrations.add(NodeInternals.of(node).colours().onChange(() -> node.events()
-                                .execute(publish))));
+                .ifUnique(node -> registrations.add(
+                        node.internals().colours().onChange(() -> node.events().execute(publish))));
         registrations.add(log.onStatus(status -> {
             led.set(epoch(status));
             publish.run();

@@ -16,6 +16,7 @@ import dev.handover.ops.OpsModel;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.transport.Transport;
+import dev.handover.spring.internal.HandoverActuatorAutoConfiguration;
 import dev.handover.spring.internal.actuator.HandoverEndpoint;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import dev.handover.takeover.partition.Partitions;

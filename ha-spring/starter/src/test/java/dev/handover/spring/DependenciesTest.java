@@ -15,6 +15,7 @@ import dev.handover.fencing.JdbcFence;
 import dev.handover.guard.Guard;
 import dev.handover.guard.GuardRegistry;
 import dev.handover.replication.HaNode;
+import dev.handover.spring.internal.HandoverDependenciesAutoConfiguration;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package dev.handover.spring;
 
 import dev.handover.coordination.ConfigurationStore;
-import dev.handover.replication.InMemoryConfigurationStore;
-import dev.handover.replication.InMemoryNetwork;
 import dev.handover.replication.transport.Transport;
+import dev.handover.testkit.internal.memory.InMemoryConfigurationStore;
+import dev.handover.testkit.internal.memory.InMemoryNetwork;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;

@@ -1,7 +1,8 @@
 package dev.handover.spring;
 
-import dev.handover.replication.InMemoryNetwork;
 import dev.handover.replication.transport.Transport;
+import dev.handover.spring.internal.HandoverActuatorAutoConfiguration;
+import dev.handover.testkit.internal.memory.InMemoryNetwork;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

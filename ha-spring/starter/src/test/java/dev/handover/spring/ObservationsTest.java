@@ -16,6 +16,7 @@ import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.Session;
 import dev.handover.replication.TransferResult;
+import dev.handover.spring.internal.HandoverActuatorAutoConfiguration;
 import dev.handover.spring.internal.observation.CommandEnvelope;
 import dev.handover.spring.internal.observation.ObservedStateMachine;
 import dev.handover.takeover.bluegreen.BlueGreen;

@@ -12,6 +12,7 @@ import dev.handover.ops.OpsModel;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.transport.Transport;
+import dev.handover.spring.internal.HandoverActuatorAutoConfiguration;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import io.micrometer.observation.ObservationHandler.FirstMatchingCompositeObservationHandler;
 import io.micrometer.observation.ObservationRegistry;

@@ -9,6 +9,7 @@ import dev.handover.NodeId;
 import dev.handover.Tier;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.StateMachine;
+import dev.handover.spring.internal.HandoverDependenciesAutoConfiguration;
 import dev.handover.spring.internal.actuator.PartitionMeters;
 import dev.handover.takeover.partition.PartitionStatus;
 import dev.handover.takeover.partition.Partitions;

@@ -9,6 +9,7 @@ import dev.handover.ops.OpsModel;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
 import dev.handover.shared.SharedState;
+import dev.handover.spring.internal.HandoverActuatorAutoConfiguration;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;

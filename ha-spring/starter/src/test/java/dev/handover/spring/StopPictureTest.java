@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.ProjectFiles;
 import dev.handover.jobs.Jobs;
-import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.spring.internal.properties.HandoverProperties;
 import dev.handover.testkit.InMemoryCluster;
 import java.io.IOException;
@@ -65,7 +64,7 @@ class StopPictureTest {
         List<Long> nanos = new ArrayList<>();
         try (var cluster = InMemoryCluster.simulate(1, 1, () -> command -> new byte[0])) {
             String only = cluster.leader();
-            var clock = NodeInternals.of(cluster.node(only)).environment();
+            var clock = cluster.node(only).internals().environment();
             List<String> runs = new ArrayList<>();
             Jobs.recurring(cluster.node(only), "report")
                     .fixedDelay(Duration.ofHours(1))

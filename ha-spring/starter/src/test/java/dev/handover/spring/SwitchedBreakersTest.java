@@ -12,6 +12,8 @@ import dev.handover.guard.GuardOpenException;
 import dev.handover.guard.NoEndpointException;
 import dev.handover.ops.OpsModel;
 import dev.handover.replication.HaNode;
+import dev.handover.spring.internal.HandoverActuatorAutoConfiguration;
+import dev.handover.spring.internal.HandoverDependenciesAutoConfiguration;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import java.nio.file.Path;

@@ -10,11 +10,10 @@ import dev.handover.netty.NettyTransport;
 import dev.handover.replication.EventLoopLog;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.InPlaceStateMachine;
 import dev.handover.replication.ReplicatedLog;
-import dev.handover.replication.SlowLogs;
 import dev.handover.replication.StateSnapshot;
-import dev.handover.replication.storage.SlowDisk;
+import dev.handover.replication.internal.InPlaceStateMachine;
+import dev.handover.replication.storage.internal.SlowDisk;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,7 +51,7 @@ final class FaultReplica {
                         .collect(Collectors.joining(",")))
                 .transport(transport)
                 .dataDirectory(layout.data(self));
-        SlowLogs.keepOn(disk, builder);
+        builder.internals().logStores = disk::open; // the voter's file and journals are not on this disk
         BuilderSettings.apply(settings, builder);
         node = builder.start();
         log = node.join(GroupId.of("faults"), new Machine(ledger));

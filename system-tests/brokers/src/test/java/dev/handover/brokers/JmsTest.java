@@ -179,7 +179,7 @@ class JmsTest extends BrokerContract {
         HaNode node = mock(HaNode.class);
         NodeInternals internals = mock(NodeInternals.class);
         try (MockedStatic<NodeInternals> access = mockStatic(NodeInternals.class)) {
-            access.when(() -> NodeInternals.of(node)).thenReturn(internals);
+            access.when(() -> node.internals()).thenReturn(internals);
             a.plain(broker, queue)
                     .withBean(HaNode.class, () -> node)
                     .withUserConfiguration(Single.class)

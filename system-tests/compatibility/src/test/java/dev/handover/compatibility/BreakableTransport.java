@@ -1,21 +1,18 @@
 package dev.handover.compatibility;
 
 import dev.handover.NodeId;
-import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Transport;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.util.Map;
-import java.util.function.Predicate;
 
-/** The transport of a node of any release, whose connections a test can end, and whose messages it can drop. */
+/** The transport of a node of any release, whose connections a test can end. */
 final class BreakableTransport {
     private final Transport real;
     private final Transport transport;
     private Map<NodeId, InetSocketAddress> peers = Map.of();
-    private volatile Predicate<Envelope> dropped = envelope -> false;
 
     BreakableTransport(Transport real) {
         this.real = real;
@@ -36,17 +33,10 @@ final class BreakableTransport {
         real.connectTo(peers);
     }
 
-    /** Drops these outgoing messages from now on. */
-    void drop(Predicate<Envelope> messages) {
-        dropped = messages;
-    }
-
     private Object call(Method method, Object[] arguments) throws Throwable {
         if (method.getName().equals("connectTo")) {
             connectTo(arguments);
             return null;
-        } else if (method.getName().equals("send") && dropped.test((Envelope) arguments[1])) {
-            return false;
         }
         try {
             return method.invoke(real, arguments);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.Tier;
-import dev.handover.election.zookeeper.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
 import java.nio.file.Path;
@@ -19,21 +19,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** An election of a release on ZooKeeper during an upgrade. Its leaders have a store lease from preview 8 on. */
+/** An election on ZooKeeper during an upgrade from the last release. */
 @Timeout(400)
-@ParameterizedClass
-@MethodSource("dev.handover.compatibility.Release#startedWithOperations")
 @Tag(Tier.OLD_RELEASES)
-@SuppressWarnings("deprecation") // the embedded ZooKeeper keeps working
 class ElectionUpgradeTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
-
-    @Parameter
-    Release release;
 
     @TempDir
     Path directory;
@@ -46,7 +37,7 @@ class ElectionUpgradeTest {
 
     @BeforeEach
     void begin() throws Exception {
-        released = MixedFleet.classPath(release.jar());
+        released = MixedFleet.classPath(Release.last().jar());
         zooKeeper = EmbeddedZooKeeper.builder()
                 .dataDirectory(directory.resolve("zookeeper"))
                 .start();

@@ -7,141 +7,59 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
- * What a release promised, as files of this module. {@code compatibility/record} writes them.
- *
- * @param name of its directory
+ * The commit of a release and the data that it has stored, as files of this module. {@code compatibility/record}
+ * writes them.
  */
-record Release(String name) {
+record Release(Path directory) {
     static final Path MODULE = ProjectFiles.ROOT.resolve("system-tests/compatibility");
-    private static final Path RECORDS = MODULE.resolve("src/test/resources/released");
 
-    private static final String API = "api.txt";
-    static final String NAMES = "names.txt";
-    static final String PROPERTIES = "properties.txt";
-    /** Of the operations port. */
-    static final String ROUTES = "routes.txt";
-
-    static final String ADMIN = "ha-admin.txt";
-
-    /** The first one. Its nodes do not know what later ones do about two processes with one id. */
-    static final Release FIRST = new Release("preview-1");
-
-    /** The tag of a system test that runs with the last release, and with further ones in the matrix tier. */
+    /** The tag of a system test that opens the data of the last release, and that of all in the matrix tier. */
     static final String EACH = "each-release";
-
-    /** The tag of a test of the gate that calls {@link #jar}, and so needs the git history. */
-    static final String BUILT = "built-release";
 
     /** Returns the releases whose stored data this tier opens. */
     static List<Release> tested() throws IOException {
         return Tier.isMatrix() ? all() : List.of(last());
     }
 
-    /**
-     * Returns the releases whose nodes this tier runs beside today's. Each costs minutes, so those between the first
-     * and the last one need {@code -Dhandover.test.releases=all}, as at night.
-     */
-    static List<Release> started() throws IOException {
-        if (!Tier.isMatrix()) {
-            return List.of(last());
-        }
-        return "all".equals(System.getProperty("handover.test.releases")) ? all() : List.of(FIRST, last());
-    }
-
+    /** Returns the only release whose nodes must run beside those of today. */
     static Release last() throws IOException {
-        List<Release> all = all();
-        return all.get(all.size() - 1);
+        return new Release(ProjectFiles.lastRelease());
     }
 
     /** All that were recorded, the oldest first. */
     static List<Release> all() throws IOException {
-        try (Stream<Path> directories = Files.list(RECORDS)) {
-            return directories
-                    .filter(Files::isDirectory)
-                    .map(directory -> new Release(directory.getFileName().toString()))
-                    .sorted(Comparator.comparingInt(Release::preview))
-                    .toList();
-        }
+        return ProjectFiles.releases().stream().map(Release::new).toList();
     }
 
-    /** The class path has the libraries and {@code ha-admin} of the release. */
-    public static void main(String[] arguments) throws Exception {
-        Path target = Files.createDirectories(Path.of(arguments[0]));
-        SortedSet<String> names = new TreeSet<>();
-        Map<String, Path> jars = Libraries.jars(target.getParent());
-        for (Path jar : jars.values()) {
-            names.addAll(Names.constants(jar));
-        }
-        SortedSet<String> properties = Names.properties(jars.get("ha-spring"));
-        names.removeAll(properties);
-        Files.writeString(target.resolve(API), new ApiReader(jars).api().changesSince(last().api()));
-        Files.write(target.resolve(NAMES), names);
-        Files.write(target.resolve(PROPERTIES), properties);
-        Files.write(target.resolve(ROUTES), Names.routes(jars.get("ha-netty")));
-        Files.write(target.resolve(ADMIN), AdminHelp.options());
-    }
-
-    /** Those with an archive and records of failovers, which the first one did not have. */
+    /** Returns the releases from preview 2 on, which have an archive and records of failovers. */
     static List<Release> withHistory() throws IOException {
-        return tested().stream().filter(release -> !release.equals(FIRST)).toList();
+        return since(2);
     }
 
-    /** Returns the releases without voters, shared state, outboxes, spare members and reports of timings. */
-    static List<Release> beforeVoters() {
-        return List.of(FIRST, new Release("preview-2"));
-    }
-
-    /** Returns the releases from preview 3 on. */
+    /** Returns the releases from preview 3 on, which have voters, shared state, outboxes and second sites. */
     static List<Release> withVoters() throws IOException {
-        return since(3, tested());
-    }
-
-    static List<Release> startedWithVoters() throws IOException {
-        return since(3, started());
+        return since(3);
     }
 
     /** Returns the releases from preview 4 on, which have disposable instances, HTTP sessions and caches. */
     static List<Release> withDatabase() throws IOException {
-        return since(4, tested());
-    }
-
-    static List<Release> startedWithDatabase() throws IOException {
-        return since(4, started());
-    }
-
-    /** Returns the releases from preview 5 on, which have marks, written-through rows and MySQL. */
-    static List<Release> startedWithWriteThrough() throws IOException {
-        return since(5, started());
-    }
-
-    /** Returns the releases from preview 6 on, whose schedules belong to the cluster and whose colours cover jobs. */
-    static List<Release> startedWithSchedules() throws IOException {
-        return since(6, started());
+        return since(4);
     }
 
     /** Returns the releases from preview 7 on, which record wanted versions, job runs and restores. */
     static List<Release> withOperations() throws IOException {
-        return since(7, tested());
+        return since(7);
     }
 
-    static List<Release> startedWithOperations() throws IOException {
-        return since(7, started());
-    }
-
-    private static List<Release> since(int preview, List<Release> releases) {
-        return releases.stream().filter(release -> release.preview() >= preview).toList();
+    private static List<Release> since(int preview) throws IOException {
+        return tested().stream().filter(release -> release.preview() >= preview).toList();
     }
 
     private int preview() {
-        return Integer.parseInt(name.substring("preview-".length()));
+        return Integer.parseInt(toString().replaceFirst(".*\\D", ""));
     }
 
     /** Returns whether it records the cluster's id and restores, as the releases from preview 8 on do. */
@@ -159,15 +77,6 @@ record Release(String name) {
         return preview() >= 12;
     }
 
-    Api api() throws IOException {
-        List<Release> all = all();
-        Api api = Api.empty();
-        for (Release release : all.subList(0, all.indexOf(this) + 1)) {
-            api = api.with(Files.readAllLines(release.file(API)));
-        }
-        return api;
-    }
-
     /** Returns a jar with all libraries. The first call on a machine builds it, which needs the git history. */
     Path jar() throws IOException {
         String commit = Files.readString(file("commit.txt")).strip();
@@ -183,15 +92,11 @@ record Release(String name) {
     }
 
     Path file(String file) {
-        return RECORDS.resolve(name).resolve(file);
-    }
-
-    SortedSet<String> lines(String file) throws IOException {
-        return new TreeSet<>(Files.readAllLines(file(file)));
+        return directory.resolve(file);
     }
 
     @Override
     public String toString() {
-        return name;
+        return directory.getFileName().toString();
     }
 }

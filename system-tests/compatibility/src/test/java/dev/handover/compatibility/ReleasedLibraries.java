@@ -1,7 +1,6 @@
 package dev.handover.compatibility;
 
 import dev.handover.Await;
-import dev.handover.replication.protocol.FeatureLevels;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -9,21 +8,20 @@ import java.nio.file.Path;
 import java.util.Set;
 import javax.sql.DataSource;
 
-/** The libraries as they were released, beside those of today in the same JVM. All other libraries are shared. */
+/** The libraries of the last release, beside those of today in the same JVM. All other libraries are shared. */
 final class ReleasedLibraries implements AutoCloseable {
     /** The classes of the tests that both class loaders use. */
     private static final Set<String> SHARED = Set.of(
             Instance.class.getName(),
             SiteInstance.class.getName(),
             DatabaseInstance.class.getName(),
-            ValidatingInstance.class.getName(),
             Await.class.getName());
 
     private final URLClassLoader classes;
 
-    ReleasedLibraries(Release release) throws IOException {
+    ReleasedLibraries() throws IOException {
         URL tests = NodeInstance.class.getProtectionDomain().getCodeSource().getLocation();
-        classes = new URLClassLoader(new URL[] {release.jar().toUri().toURL(), tests}, new OtherLibraries());
+        classes = new URLClassLoader(new URL[] {Release.last().jar().toUri().toURL(), tests}, new OtherLibraries());
     }
 
     Instance start(String name, String group, String zooKeeper, Path directory, int maxFeatureLevel)
@@ -47,29 +45,6 @@ final class ReleasedLibraries implements AutoCloseable {
                 classes.loadClass(DatabaseNode.class.getName()).getDeclaredConstructor(DataSource.class, Path.class);
         constructor.setAccessible(true);
         return (DatabaseInstance) constructor.newInstance(database, directory);
-    }
-
-    ValidatingInstance startValidating(String name, String zooKeeper, Path directory, int minimum)
-            throws ReflectiveOperationException {
-        var constructor = classes.loadClass(ValidatingNode.class.getName())
-                .getDeclaredConstructor(String.class, String.class, Path.class, int.class);
-        constructor.setAccessible(true);
-        return (ValidatingInstance) constructor.newInstance(name, zooKeeper, directory, minimum);
-    }
-
-    ValidatingInstance startValidating(DataSource database, Path directory, int minimum)
-            throws ReflectiveOperationException {
-        var constructor = classes.loadClass(ValidatingNode.class.getName())
-                .getDeclaredConstructor(DataSource.class, Path.class, int.class);
-        constructor.setAccessible(true);
-        return (ValidatingInstance) constructor.newInstance(database, directory, minimum);
-    }
-
-    /** The level that a group reaches by itself when all of its nodes are of this release. */
-    int newestFeatureLevel() throws ReflectiveOperationException {
-        return classes.loadClass(FeatureLevels.class.getName())
-                .getField("NEWEST")
-                .getInt(null);
     }
 
     @Override

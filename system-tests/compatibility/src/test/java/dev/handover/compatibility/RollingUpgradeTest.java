@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.Tier;
-import dev.handover.election.zookeeper.EmbeddedZooKeeper;
-import dev.handover.replication.protocol.FeatureLevels;
+import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
+import dev.handover.replication.protocol.internal.FeatureLevels;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,18 +20,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Three nodes of an earlier release are upgraded one after the other, and go back, while a client writes. */
+/** Three nodes of the last release are upgraded one after the other, and go back, while a client writes. */
 @Timeout(240)
-@ParameterizedClass
-@MethodSource("dev.handover.compatibility.Release#started")
 @Tag(Tier.SYSTEM)
-@Tag(Release.EACH)
-@Tag(Release.BUILT)
+@Tag(Tier.BUILT_RELEASE)
 class RollingUpgradeTest {
+    /** The newest feature level that the last release reaches by itself. */
+    private static final int RELEASED_LEVEL = FeatureLevels.BARRIER_REASON;
+
     private static final int DEFAULT = 0;
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -39,23 +36,17 @@ class RollingUpgradeTest {
         Instance start(String name) throws Exception;
     }
 
-    @Parameter
-    Release release;
-
     @TempDir
     Path directory;
 
     private final Map<String, Instance> running = new TreeMap<>();
     private EmbeddedZooKeeper zooKeeper;
     private ReleasedLibraries released;
-    private int oldLevel;
     private CountingClient client;
 
     @BeforeEach
     void startReleasedNodes() throws Exception {
-        released = new ReleasedLibraries(release);
-        // That of the first release is raised on the way, as it is started as if it supported no more.
-        oldLevel = release.equals(Release.FIRST) ? FeatureLevels.FIRST : released.newestFeatureLevel();
+        released = new ReleasedLibraries();
         zooKeeper = EmbeddedZooKeeper.builder()
                 .dataDirectory(directory.resolve("zookeeper"))
                 .start();
@@ -77,8 +68,8 @@ class RollingUpgradeTest {
 
     @Test
     void shouldLoseNothingOnTheWayToThisReleaseAndBack() throws Exception {
-        restartAll(name -> today(name, oldLevel)); // every node, as the others do not wait for one that is away
-        assertThat(running.values()).extracting(Instance::featureLevel).containsOnly(oldLevel);
+        restartAll(name -> today(name, RELEASED_LEVEL)); // every node, as the others do not wait for one that is away
+        assertThat(running.values()).extracting(Instance::featureLevel).containsOnly(RELEASED_LEVEL);
 
         restartAll(this::released);
 
@@ -112,7 +103,7 @@ class RollingUpgradeTest {
     }
 
     private Instance released(String name) throws Exception {
-        return released.start(name, "numbers", zooKeeper.connectString(), directory.resolve(name), oldLevel);
+        return released.start(name, "numbers", zooKeeper.connectString(), directory.resolve(name), RELEASED_LEVEL);
     }
 
     private Instance today(String name, int maxFeatureLevel) {

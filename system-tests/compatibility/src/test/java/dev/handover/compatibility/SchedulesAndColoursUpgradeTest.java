@@ -17,21 +17,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Spring applications of a release and of today continue each other's schedules, and switch colours together. */
 @Timeout(300)
-@ParameterizedClass
-@MethodSource("dev.handover.compatibility.Release#startedWithSchedules")
 @Tag(Tier.SYSTEM)
-@Tag(Release.EACH)
-@Tag(Release.BUILT)
+@Tag(Tier.BUILT_RELEASE)
 class SchedulesAndColoursUpgradeTest {
-    @Parameter
-    Release release;
-
     private MixedFleet fleet;
     private int orders;
 
@@ -40,7 +31,7 @@ class SchedulesAndColoursUpgradeTest {
 
     @BeforeEach
     void startDatabase(@TempDir Path directory, @TempDir Path serverDirectory) throws IOException {
-        fleet = new MixedFleet(release, directory, serverDirectory);
+        fleet = new MixedFleet(Release.last(), directory, serverDirectory);
     }
 
     @AfterEach

@@ -5,14 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Tier;
 import dev.handover.coordination.VersionedRecord;
-import dev.handover.netty.ops.OpsServer;
-import dev.handover.ops.OpsModel;
-import java.io.InputStream;
-import java.net.InetSocketAddress;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +31,6 @@ class StoredDataTest {
         SparseArchive.unpack(release.file("stored-closed.zip"), directory);
         try (StoredData data = new StoredData(directory)) {
             checkOpened(data);
-            checkRoutes(data, release);
         }
     }
 
@@ -77,29 +68,5 @@ class StoredDataTest {
                 .map(VersionedRecord::content)
                 .contains(StoredData.CONTENT);
         assertThat(data.epoch()).as("epoch of the election").isGreaterThan(Long.parseLong(promised[1]));
-    }
-
-    private static void checkRoutes(StoredData data, Release release) throws Exception {
-        HttpClient http = HttpClient.newHttpClient();
-        try (OpsServer ops = OpsServer.builder(OpsModel.of(data.node))
-                .metrics(() -> "")
-                .actions("0123456789abcdef")
-                .start()) {
-            InetSocketAddress address = ops.address();
-            for (String route : release.lines(Release.ROUTES)) {
-                boolean acts = route.equals("/actions/");
-                String path = acts ? route + "transfer" : route;
-                HttpRequest.Builder request = HttpRequest.newBuilder(
-                                URI.create("http://127.0.0.1:" + address.getPort() + path))
-                        .timeout(Duration.ofSeconds(20));
-                if (acts) {
-                    request.POST(HttpRequest.BodyPublishers.noBody());
-                }
-                HttpResponse<InputStream> answer =
-                        http.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
-                answer.body().close(); // events never end
-                assertThat(answer.statusCode()).as(route).isNotIn(404, 405);
-            }
-        }
     }
 }

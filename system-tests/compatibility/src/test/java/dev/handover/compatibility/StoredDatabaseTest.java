@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,18 +75,17 @@ class StoredDatabaseTest {
         writeAndCheckAll();
     }
 
-    @ParameterizedTest
-    @MethodSource("dev.handover.compatibility.Release#startedWithDatabase")
-    @Tag(Release.BUILT)
-    void shouldLoseNothingInARollingUpgradeAndOnTheWayBack(Release release) throws Exception {
-        try (ReleasedLibraries released = new ReleasedLibraries(release)) {
+    @Test
+    @Tag(Tier.BUILT_RELEASE)
+    void shouldLoseNothingInARollingUpgradeAndOnTheWayBack() throws Exception {
+        try (ReleasedLibraries released = new ReleasedLibraries()) {
             Callable<DatabaseInstance> earlier = () -> released.startDisposable(database, newHost());
             for (int i = 0; i < 3; i++) {
                 running.add(earlier.call());
             }
             writeAndCheckAll();
-            replaceAll(this::today, release);
-            replaceAll(earlier, release);
+            replaceAll(this::today);
+            replaceAll(earlier);
 
             stop();
             running.add(today());
@@ -97,11 +97,10 @@ class StoredDatabaseTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("dev.handover.compatibility.Release#startedWithDatabase")
+    @Test
     @Tag(Tier.OLD_RELEASES)
-    void shouldLeadInTurnWithANodeThatWritesThrough(Release release) throws Exception {
-        try (ReleasedLibraries released = new ReleasedLibraries(release)) {
+    void shouldLeadInTurnWithANodeThatWritesThrough() throws Exception {
+        try (ReleasedLibraries released = new ReleasedLibraries()) {
             running.add(released.startDisposable(database, newHost()));
             writeAndCheckAll();
             running.add(new DatabaseNode(HaNode.builder().writeThrough(true), database, newHost()));
@@ -119,14 +118,14 @@ class StoredDatabaseTest {
     }
 
     /** Replaces one instance after the other, as a Deployment does. */
-    private void replaceAll(Callable<DatabaseInstance> start, Release release) throws Exception {
+    private void replaceAll(Callable<DatabaseInstance> start) throws Exception {
         for (int i = 0; i < 3; i++) {
             running.add(start.call());
             running.removeFirst().close();
             Await.until("three in sync", () -> running.stream().allMatch(one -> one.inSync() == 3));
             writeAndCheckAll();
-            checkRemovals(running.getFirst(), running.getLast(), release);
-            checkRemovals(running.getLast(), running.getFirst(), release);
+            checkRemovals(running.getFirst(), running.getLast());
+            checkRemovals(running.getLast(), running.getFirst());
         }
     }
 
@@ -160,7 +159,7 @@ class StoredDatabaseTest {
     }
 
     /** Checks that a logout and an eviction on one release reach the other. */
-    private void checkRemovals(DatabaseInstance writer, DatabaseInstance remover, Release release) {
+    private void checkRemovals(DatabaseInstance writer, DatabaseInstance remover) {
         String id = writer.write();
         sessions.add(null);
         remover.logOut(id);
@@ -169,11 +168,9 @@ class StoredDatabaseTest {
         assertThat(writer.session(id)).isNull();
         assertThat(writer.cached(sessions.size())).isNull();
 
-        if (!release.name().equals("preview-4")) { // whose evictions leave no stamp
-            writer.cache(-1, "older");
-            assertThat(writer.cached(-1)).isEqualTo("older");
-            remover.evict(-1);
-            assertThat(writer.cached(-1)).isNull();
-        }
+        writer.cache(-1, "older");
+        assertThat(writer.cached(-1)).isEqualTo("older");
+        remover.evict(-1);
+        assertThat(writer.cached(-1)).isNull();
     }
 }

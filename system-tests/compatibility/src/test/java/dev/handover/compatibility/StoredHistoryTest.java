@@ -6,7 +6,7 @@ import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.ArchiveStores;
-import dev.handover.archive.ArchiveVerification;
+import dev.handover.archive.internal.reader.ArchiveVerification;
 import dev.handover.archive.rehearsal.Rehearsal;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.DrillReport;

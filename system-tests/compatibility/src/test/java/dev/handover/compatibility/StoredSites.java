@@ -2,7 +2,7 @@ package dev.handover.compatibility;
 
 import dev.handover.Await;
 import dev.handover.FreePort;
-import dev.handover.examples.admin.AdminMain;
+import dev.handover.admin.AdminMain;
 import dev.handover.harness.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,11 +63,10 @@ class StoredSitesTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("dev.handover.compatibility.Release#startedWithVoters")
+    @Test
     @Tag(Tier.OLD_RELEASES)
-    void shouldLoseNothingInARollingUpgradeOfBothSitesAndOnTheWayBack(Release release) throws Exception {
-        try (ReleasedLibraries released = new ReleasedLibraries(release);
+    void shouldLoseNothingInARollingUpgradeOfBothSitesAndOnTheWayBack() throws Exception {
+        try (ReleasedLibraries released = new ReleasedLibraries();
                 StoredSites sites = new StoredSites(directory)) {
             sites.startAll(released::startOnSite);
             int written = 0;

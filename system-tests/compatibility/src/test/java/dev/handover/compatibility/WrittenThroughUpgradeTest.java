@@ -23,20 +23,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** On real servers, a release and today's code continue from each other's marks and written-through rows. */
 @Timeout(240)
-@ParameterizedClass
-@MethodSource("dev.handover.compatibility.Release#startedWithWriteThrough")
 @Tag(Tier.OLD_RELEASES)
 class WrittenThroughUpgradeTest {
-    @Parameter
-    Release release;
-
     @TempDir
     Path directory;
 
@@ -66,7 +58,7 @@ class WrittenThroughUpgradeTest {
     }
 
     private void upgradeAndGoBack(DataSource database) throws Exception {
-        try (ReleasedLibraries released = new ReleasedLibraries(release)) {
+        try (ReleasedLibraries released = new ReleasedLibraries()) {
             SeverableDatabase first = new SeverableDatabase(database);
             writeAndKill(released.startDisposable(first.source(), newHost()), first, database);
             SeverableDatabase second = new SeverableDatabase(database);

@@ -1,6 +1,6 @@
 package dev.handover.examples.demo;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.handover.examples.demo;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;

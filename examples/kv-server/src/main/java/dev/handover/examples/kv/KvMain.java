@@ -1,8 +1,8 @@
 package dev.handover.examples.kv;
 
-import dev.handover.archive.RestoreRefusedException;
-import dev.handover.io.IoErrors;
-import dev.handover.logging.Loggers;
+import dev.handover.archive.internal.reader.RestoreRefusedException;
+import dev.handover.io.internal.IoErrors;
+import dev.handover.logging.internal.Loggers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.handover.examples.kv;
 
-import dev.handover.election.zookeeper.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;

@@ -3,7 +3,7 @@ package dev.handover.examples.kv;
 import dev.handover.Await;
 import dev.handover.FreePort;
 import dev.handover.ProjectFiles;
-import dev.handover.election.zookeeper.DevelopmentZooKeeper;
+import dev.handover.election.zookeeper.internal.DevelopmentZooKeeper;
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
 import java.io.File;

@@ -1,29 +1,10 @@
 package dev.handover.election.zookeeper.internal;
 
-import dev.handover.election.zookeeper.ZooKeeperConfigurationStore.Builder;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
 /** What Spring and {@code ha-admin} need of a {@code ZooKeeperConfigurationStore} beyond its public API. Any thread. */
 public interface ZooKeeperInternals {
-    /** The same for the store's builder. */
-    interface Settings {
-        /** Sets the cluster to the application's name, which the user has not chosen for it. */
-        Builder clusterOfApplication(String name);
-
-        /** Sets the namespace of the client whose settings were copied. */
-        Builder clientNamespace(String value);
-    }
-
-    /** Returns this view of a store, whose own methods of these names are deprecated. */
-    static ZooKeeperInternals of(ZooKeeperInternals store) {
-        return store;
-    }
-
-    static Settings settingsOf(Settings builder) {
-        return builder;
-    }
-
     /** Claims the cluster for the namespace of the Curator client. Returns the refusal, or an empty text. */
     CompletableFuture<String> claimNamespace();
 

@@ -1,6 +1,6 @@
 /**
- * Internal: what differs between the versions of Netty, and the inquiry of {@code ha-admin}. No release promises this
- * package.
+ * Internal: common parts of the listening ports, what differs between the versions of Netty, and the inquiry of {@code
+ * ha-admin}. No release promises this package.
  */
 @NullMarked
 package dev.handover.netty.internal;

@@ -1,6 +1,7 @@
 package dev.handover.archive.s3;
 
 import dev.handover.archive.ArchiveStore;
+import dev.handover.archive.s3.internal.S3Location;
 import dev.handover.logging.internal.Libraries;
 import java.io.IOException;
 import java.io.InputStream;
@@ -99,11 +100,12 @@ public final class S3ArchiveStore implements ArchiveStore {
     }
 
     /**
-     * Opens a store with a client of its own.
+     * Opens a store with a client of its own. Not for applications.
      *
      * @throws IOException if the SDK does not find a setting that it needs
+     * @hidden
      */
-    static S3ArchiveStore open(S3Location location) throws IOException {
+    public static S3ArchiveStore open(S3Location location) throws IOException {
         S3ClientBuilder builder = S3Client.builder()
                 .httpClientBuilder(UrlConnectionHttpClient.builder()
                         .connectionTimeout(Duration.ofSeconds(5))

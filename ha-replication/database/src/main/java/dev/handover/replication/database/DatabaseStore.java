@@ -72,26 +72,13 @@ public final class DatabaseStore implements ConfigurationStore, PolledRegisters.
     }
 
     /**
-     * Returns the environment of the process.
+     * Returns the environment of the process. Not for applications.
      *
-     * @deprecated Not meant for applications. It needs no replacement.
      * @hidden
      */
-    @Deprecated
     @Override
     public Environment environment() {
         return registers.environment();
-    }
-
-    /**
-     * Returns the database, in which disposable nodes also archive.
-     *
-     * @deprecated Not meant for applications. Keep the data source that you have passed.
-     * @hidden
-     */
-    @Deprecated
-    public DataSource dataSource() {
-        return dataSource;
     }
 
     /** Returns the name that separates this store's rows from those of other applications. */
@@ -100,12 +87,10 @@ public final class DatabaseStore implements ConfigurationStore, PolledRegisters.
     }
 
     /**
-     * Returns the registers in which everything is stored.
+     * Returns the registers in which everything is stored. Not for applications.
      *
-     * @deprecated Not meant for applications. Use {@link #records}.
      * @hidden
      */
-    @Deprecated
     @Override
     public DatabaseRegisters registers() {
         return registers;

@@ -7,7 +7,7 @@ package dev.handover.replication.recovery;
 public final class RecoveryRefusedException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    RecoveryRefusedException(String message) {
+    public RecoveryRefusedException(String message) {
         super(message);
     }
 }

@@ -16,14 +16,6 @@ package dev.handover.replication.storage;
 public record StorageOptions(long segmentBytes, long reserveBytes) {
     private static final long MIN_SEGMENT = 16L << 10;
     private static final long MAX_SEGMENT = 1L << 30;
-    private static final long FIRST_SEGMENT = 256L << 10;
-    /**
-     * Size of the first sparse segments. They take no space before they are written, only time to read when the log is
-     * opened.
-     */
-    private static final long FIRST_SPARSE_SEGMENT = 4L << 20;
-    /** The log before a segment is this many times as long as the segment. */
-    private static final int GROWTH = 4;
 
     /** Checks the values. */
     public StorageOptions {
@@ -49,11 +41,5 @@ public record StorageOptions(long segmentBytes, long reserveBytes) {
     /** Returns a copy with another reserve, in bytes. */
     public StorageOptions withReserveBytes(long value) {
         return new StorageOptions(segmentBytes, value);
-    }
-
-    /** Returns the size of the segment that begins at an offset of the log. */
-    long sizeAt(long start, boolean sparse) {
-        long pages = Math.max(sparse ? FIRST_SPARSE_SEGMENT : FIRST_SEGMENT, start / GROWTH) / Block.SIZE;
-        return Math.min(segmentBytes, pages * Block.SIZE);
     }
 }

@@ -1,8 +1,4 @@
-/**
- * Extension points: the log of a replica on disk, with its identity and state. {@link
- * dev.handover.replication.storage.LogStore} is the interface, {@link dev.handover.replication.storage.SegmentedLog}
- * the implementation; {@code docs/internals/formats.md} has the format.
- */
+/** Extension point: the sizes of the files of a log on disk. */
 @NullMarked
 package dev.handover.replication.storage;
 

@@ -2,12 +2,13 @@ package dev.handover.replication.explorer;
 
 import dev.handover.ReplicaId;
 import dev.handover.Role;
-import dev.handover.replication.protocol.Effect;
-import dev.handover.replication.protocol.Event;
-import dev.handover.replication.protocol.ProtocolOptions;
-import dev.handover.replication.protocol.RecoveredReplica;
-import dev.handover.replication.protocol.ReplicaProtocol;
-import dev.handover.replication.protocol.SpareSetting;
+import dev.handover.replication.protocol.internal.CoreSettings;
+import dev.handover.replication.protocol.internal.Effect;
+import dev.handover.replication.protocol.internal.Event;
+import dev.handover.replication.protocol.internal.ProtocolOptions;
+import dev.handover.replication.protocol.internal.RecoveredReplica;
+import dev.handover.replication.protocol.internal.ReplicaProtocol;
+import dev.handover.replication.protocol.internal.SpareSetting;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -109,7 +110,7 @@ final class Automaton {
 
     private ReplicaProtocol create(ReplicaId self, RecoveredReplica recovered, int boot) {
         ReplicaProtocol core = new ReplicaProtocol(options, self, recovered, new Ids(self, boot));
-        core.spare().set(spare ? SpareSetting.Wish.ALWAYS : SpareSetting.Wish.NEVER);
+        new CoreSettings(core).spare().set(spare ? SpareSetting.Wish.ALWAYS : SpareSetting.Wish.NEVER);
         return core;
     }
 
@@ -119,12 +120,13 @@ final class Automaton {
         State state = states.get(key);
         if (state == null) {
             state = new State(states.size() + 1, before, event, self, recovered, boot);
-            state.role = core.role();
-            state.epoch = core.epoch();
-            state.commitIndex = core.commitIndex();
-            state.lastIndex = core.lastIndex();
-            state.configurationEpoch =
-                    core.configuration() == null ? 0 : core.configuration().epoch();
+            state.role = core.status().role();
+            state.epoch = core.status().epoch();
+            state.commitIndex = core.status().commitIndex();
+            state.lastIndex = core.status().lastIndex();
+            state.configurationEpoch = core.status().configuration() == null
+                    ? 0
+                    : core.status().configuration().epoch();
             states.put(key, state);
         } else if (before != null && (before != state.before || event != state.event)) {
             state.otherBefore = before;

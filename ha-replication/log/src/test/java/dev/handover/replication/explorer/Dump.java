@@ -1,6 +1,6 @@
 package dev.handover.replication.explorer;
 
-import dev.handover.replication.protocol.ProtocolOptions;
+import dev.handover.replication.protocol.internal.ProtocolOptions;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

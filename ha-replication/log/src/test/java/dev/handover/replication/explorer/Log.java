@@ -1,7 +1,7 @@
 package dev.handover.replication.explorer;
 
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.RecoveredReplica.EpochStart;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.RecoveredReplica.EpochStart;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

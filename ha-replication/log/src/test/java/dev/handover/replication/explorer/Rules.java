@@ -3,10 +3,10 @@ package dev.handover.replication.explorer;
 import dev.handover.Configuration;
 import dev.handover.ReplicaId;
 import dev.handover.event.HaEvent.TransferStep;
-import dev.handover.replication.protocol.Effect;
-import dev.handover.replication.protocol.Event;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Effect;
+import dev.handover.replication.protocol.internal.Event;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.Message;
 import java.util.ArrayList;
 import java.util.List;
 

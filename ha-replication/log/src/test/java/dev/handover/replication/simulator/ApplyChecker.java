@@ -1,6 +1,6 @@
 package dev.handover.replication.simulator;
 
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.handover.replication.simulator;
 
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.RecoveredReplica;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.RecoveredReplica;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -3,12 +3,12 @@ package dev.handover.replication.simulator;
 import dev.handover.Configuration;
 import dev.handover.ReplicaId;
 import dev.handover.event.HaEvent.TransferStep;
-import dev.handover.replication.protocol.Effect;
-import dev.handover.replication.protocol.Event;
-import dev.handover.replication.protocol.FeatureLevels;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.Message;
-import dev.handover.replication.protocol.SnapshotPosition;
+import dev.handover.replication.protocol.internal.Effect;
+import dev.handover.replication.protocol.internal.Event;
+import dev.handover.replication.protocol.internal.FeatureLevels;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.Message;
+import dev.handover.replication.protocol.internal.SnapshotPosition;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,7 +45,7 @@ final class Checkers {
 
         Observed(SimReplica replica) {
             this.replica = replica;
-            startedEpoch = replica.core().epoch();
+            startedEpoch = replica.core().status().epoch();
             epoch = startedEpoch;
         }
     }
@@ -74,7 +74,7 @@ final class Checkers {
     void started(SimReplica replica) {
         Observed process = new Observed(replica);
         observed[replica.index()] = process;
-        process.commitIndex = replica.core().commitIndex();
+        process.commitIndex = replica.core().status().commitIndex();
         process.appliedIndex = process.commitIndex;
         commits.startedAt(replica, process.commitIndex);
     }
@@ -94,7 +94,7 @@ final class Checkers {
     /** A step was taken; its writes were seen, its other effects were not yet. */
     void after(SimReplica replica) {
         Observed process = observed[replica.index()];
-        long epoch = replica.core().epoch();
+        long epoch = replica.core().status().epoch();
         if (epoch != process.epoch) {
             SimFailure.unless(
                     epoch > process.epoch, "I5", replica.node() + " went from epoch " + process.epoch + " to " + epoch);
@@ -102,13 +102,13 @@ final class Checkers {
             process.acknowledged.clear();
             process.proposed = null;
         }
-        if (!replica.core().role().leads()) {
+        if (!replica.core().status().role().leads()) {
             process.barrierIndex = 0;
             process.barrierHeld = false;
         } else if (process.barrierIndex > 0 && !process.barrierHeld) {
             process.barrierHeld = configurations.enoughHold(process, process.barrierIndex);
         }
-        long commitIndex = replica.core().commitIndex();
+        long commitIndex = replica.core().status().commitIndex();
         if (commitIndex != process.commitIndex) {
             commits.committed(process, commitIndex);
             process.commitIndex = commitIndex;
@@ -127,7 +127,7 @@ final class Checkers {
         } else if (effect instanceof Effect.ReadReady ready) {
             reads.ready(process, ready);
         } else if (effect instanceof Effect.Transfer transfer && transfer.step() == TransferStep.ASKED) {
-            process.transferAskedAt = replica.core().lastIndex();
+            process.transferAskedAt = replica.core().status().lastIndex();
         } else if (effect instanceof Effect.Transfer transfer && transfer.step() == TransferStep.PROPOSED) {
             process.stoodStillNanos = replica.disk().stoodStillNanos();
         } else if (effect instanceof Effect.Transfer transfer
@@ -156,8 +156,8 @@ final class Checkers {
                     replica.node() + " supports level " + replica.release().featureLevel() + " and got " + entry);
             logs.appended(replica, entry);
             if (entry.kind() == LogEntry.Kind.BARRIER
-                    && replica.core().role().leads()
-                    && entry.epoch() == replica.core().epoch()) {
+                    && replica.core().status().role().leads()
+                    && entry.epoch() == replica.core().status().epoch()) {
                 commits.barrier(replica, entry);
                 process.barrierIndex = entry.index();
             }
@@ -167,7 +167,7 @@ final class Checkers {
     void truncating(SimReplica replica, Event cause, long fromIndex) {
         long epoch = cause instanceof Event.Received received && received.message() instanceof Message.Append append
                 ? append.epoch()
-                : replica.core().epoch();
+                : replica.core().status().epoch();
         commits.truncating(replica, epoch, fromIndex);
     }
 

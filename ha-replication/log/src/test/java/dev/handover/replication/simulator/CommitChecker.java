@@ -3,8 +3,8 @@ package dev.handover.replication.simulator;
 import dev.handover.Configuration;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.VersionedConfiguration;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.SnapshotPosition;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.SnapshotPosition;
 import java.util.Arrays;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package dev.handover.replication.simulator;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
-import dev.handover.replication.protocol.Effect;
+import dev.handover.replication.protocol.internal.Effect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

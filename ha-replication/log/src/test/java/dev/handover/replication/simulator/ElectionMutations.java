@@ -5,7 +5,7 @@ import java.util.List;
 /** The rules of elections, weakened. The simulator has no elections, so the protocol tests must find these. */
 final class ElectionMutations {
 
-    private static final String IDS = "internal/state/ElectionIds.java";
+    private static final String IDS = "ElectionIds.java";
 
     static final List<Mutation> ALL = List.of(
             new Mutation(

@@ -1,7 +1,7 @@
 package dev.handover.replication.simulator;
 
 import dev.handover.Configuration;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Message;
 import java.util.function.Supplier;
 
 /**

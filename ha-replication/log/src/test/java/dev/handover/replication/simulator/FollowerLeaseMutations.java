@@ -94,7 +94,7 @@ public final class FollowerLeaseMutations {
                     "R30",
                     "r30-from-receipt",
                     "counts a lease from its latest request",
-                    "internal/state/BorrowedLease.java",
+                    "BorrowedLease.java",
                     "request.sentNanos + durationNanos",
                     "open.getLast().sentNanos + durationNanos"),
             new Mutation(
@@ -115,7 +115,7 @@ public final class FollowerLeaseMutations {
                     "R30",
                     "r30-recall-overtakes",
                     "takes a lease that a recall has overtaken",
-                    "internal/state/BorrowedLease.java",
+                    "BorrowedLease.java",
                     "open.clear();",
                     ""),
             new Mutation(
@@ -129,7 +129,7 @@ public final class FollowerLeaseMutations {
                     "R30",
                     "r30-old-return",
                     "takes the answer to an earlier recall for the end of a later lease",
-                    "internal/state/LentLeases.java",
+                    "LentLeases.java",
                     " && loan.serial == answer.serial()",
                     ""),
             new Mutation(
@@ -143,7 +143,7 @@ public final class FollowerLeaseMutations {
                     "R30",
                     "r30-goodbye-ends-grants",
                     "ends a firm grant on a goodbye",
-                    "internal/state/Grants.java",
+                    "Grants.java",
                     "if (byAll || !grant.firm) {",
                     "if (grant != null) {"),
             new Mutation(

@@ -44,7 +44,7 @@ class InSyncStressTest {
             for (long end = world.now() + timeout; world.now() < end; ) {
                 world.runFor(SimParameters.MILLI / 4);
                 SimReplica leader = leader(world);
-                boolean idle = leader.serves() && leader.core().lastIndex() <= world.checkers.committedIndex();
+                boolean idle = leader.serves() && leader.core().status().lastIndex() <= world.checkers.committedIndex();
                 if (idle || world.checkers.committedIndex() > committed) {
                     committed = world.checkers.committedIndex();
                     since = world.now();
@@ -161,7 +161,7 @@ class InSyncStressTest {
                             }
                         }
                     } else if (round % 20 == 2) {
-                        assertThat(leader(world).core().configuration().inSync())
+                        assertThat(leader(world).core().status().configuration().inSync())
                                 .as("the part that goes on")
                                 .hasSizeGreaterThan(world.replicas.size() / 2);
                     }

@@ -1,7 +1,7 @@
 package dev.handover.replication.simulator;
 
 import dev.handover.MutationFindings;
-import dev.handover.replication.register.RegisterHunt;
+import dev.handover.replication.register.internal.RegisterHunt;
 import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -95,7 +95,9 @@ public final class Mutant {
         if (SpareMutations.ALL.contains(mutation)) {
             return simulatorOnly ? List.of() : SpareMutations.TESTS;
         } else if (FollowerLeaseMutations.ALL.contains(mutation)) {
-            return simulatorOnly ? List.of() : List.of("protocol.FollowerLeaseTest", "protocol.DirectCommitTest");
+            return simulatorOnly
+                    ? List.of()
+                    : List.of("protocol.internal.FollowerLeaseTest", "protocol.internal.DirectCommitTest");
         }
         String tests = testsFor(mutation.name());
         return tests.isEmpty() ? List.of() : List.of(tests);
@@ -104,30 +106,30 @@ public final class Mutant {
     /** The class that tries the rule more often than worlds with random faults do; empty if there is none. */
     private static String testsFor(String mutation) {
         if (mutation.startsWith("v7-") || mutation.equals("v1-earlier-process")) {
-            return "register.ProposerTest";
+            return "register.internal.ProposerTest";
         } else if (mutation.equals("v10-half-a-copy") || mutation.startsWith("v11-")) {
-            return "register.VotingNodeTest";
+            return "register.internal.VotingNodeTest";
         } else if (mutation.contains("-ready-")) {
             return "simulator.ReadyLeaderStressTest";
         } else if (List.of("r6-no-union", "r16-any-member", "r16-asker-is-enough")
                 .contains(mutation)) {
-            return "protocol.ReadConfirmationTest";
+            return "protocol.internal.ReadConfirmationTest";
         } else if (mutation.startsWith("r16-lease")) {
-            return "protocol.LeaseProtocolTest";
+            return "protocol.internal.LeaseProtocolTest";
         } else if (mutation.equals("r7-forgets-lost-members")) {
-            return "protocol.RemovalFromInSyncSetTest";
+            return "protocol.internal.RemovalFromInSyncSetTest";
         } else if (mutation.startsWith("r7-policy")) {
             return "simulator.InSyncStressTest";
         } else if (mutation.equals("r23-waits-on")) { // in a world, the silent preferred one soon counts as lost
-            return "protocol.PreferenceTest";
+            return "protocol.internal.PreferenceTest";
         } else if (mutation.matches("e[23]-.*")) {
-            return "protocol.ElectionTest";
+            return "protocol.internal.ElectionTest";
         } else if (mutation.startsWith("r34-")) {
-            return "protocol.SlowPeerTest";
+            return "protocol.internal.SlowPeerTest";
         } else if (mutation.startsWith("r25")) {
-            return "protocol.LongPauseTest";
+            return "protocol.internal.LongPauseTest";
         } else if (mutation.startsWith("r15-disk")) {
-            return "protocol.OwnDiskTest";
+            return "protocol.internal.OwnDiskTest";
         }
         return mutation.startsWith("r15-") || mutation.startsWith("r23-") ? "simulator.PreferredLeaderStressTest" : "";
     }

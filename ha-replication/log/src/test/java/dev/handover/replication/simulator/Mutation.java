@@ -48,7 +48,7 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "R4",
                     "r4-installed-not-durable",
                     "counts the old log's end as durable while a snapshot takes its place",
-                    "internal/state/ReplicaLog.java",
+                    "ReplicaLog.java",
                     "        durableIndex = 0; // nothing of the new log is durable until this write is\n",
                     ""),
             new Mutation(
@@ -202,7 +202,7 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "R7",
                     "r7-policy-leads-on",
                     "goes on leading while its own disk does nothing",
-                    "internal/state/OwnDisk.java",
+                    "OwnDisk.java",
                     "return stoodStillNanos() > timeoutNanos",
                     "return stoodStillNanos() < 0 && 0 < timeoutNanos"),
             new Mutation(
@@ -343,7 +343,7 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "R16",
                     "r16-lease-restarted-granter",
                     "does not wait for grants that an earlier process of its own may have given",
-                    "internal/state/Grants.java",
+                    "Grants.java",
                     "return given.isEmpty() && forgottenLapsed;",
                     "return given.isEmpty();"),
             new Mutation(
@@ -371,7 +371,7 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "R16",
                     "r16-lease-late-goodbye",
                     "takes a goodbye for one of every epoch",
-                    "internal/state/Grants.java",
+                    "Grants.java",
                     "if (grant != null && grant.epoch <= epoch) {",
                     "if (grant != null) {"),
             new Mutation(
@@ -618,8 +618,7 @@ public record Mutation(String rule, String name, String what, String file, Strin
 
     /** The directory of the package. */
     Path sources() {
-        return Path.of(
-                "src", "main", "java", "dev", "handover", "replication", isOfRegisters() ? "register" : "protocol");
+        return Path.of("src/main/java/dev/handover/replication", isOfRegisters() ? "register" : "protocol", "internal");
     }
 
     String applyTo(String original) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.NodeId;
 import dev.handover.Repetitions;
 import dev.handover.Tier;
-import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.internal.Event;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

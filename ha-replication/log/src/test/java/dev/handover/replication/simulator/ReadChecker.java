@@ -1,6 +1,6 @@
 package dev.handover.replication.simulator;
 
-import dev.handover.replication.protocol.Effect;
+import dev.handover.replication.protocol.internal.Effect;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,8 +1,8 @@
 package dev.handover.replication.simulator;
 
 import dev.handover.event.HaEvent.TakeOverStep;
-import dev.handover.replication.protocol.Effect;
-import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.internal.Effect;
+import dev.handover.replication.protocol.internal.Event;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;

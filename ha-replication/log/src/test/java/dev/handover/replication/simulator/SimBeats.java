@@ -2,11 +2,12 @@ package dev.handover.replication.simulator;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.replication.protocol.Beats;
-import dev.handover.replication.protocol.Event;
-import dev.handover.replication.protocol.Message;
-import dev.handover.replication.protocol.ProtocolOptions;
-import dev.handover.replication.protocol.ReplicaProtocol;
+import dev.handover.replication.protocol.internal.Beats;
+import dev.handover.replication.protocol.internal.CoreSettings;
+import dev.handover.replication.protocol.internal.Event;
+import dev.handover.replication.protocol.internal.Message;
+import dev.handover.replication.protocol.internal.ProtocolOptions;
+import dev.handover.replication.protocol.internal.ReplicaProtocol;
 import java.util.List;
 
 /**
@@ -34,20 +35,25 @@ final class SimBeats {
         timeout = options.failureTimeoutNanos() / 2;
         beats = new Beats(options.heartbeatNanos(), options.failureTimeoutNanos());
         if (used) {
-            core.mayRestAfter(kind == 0 ? options.heartbeatNanos() / 4 : options.heartbeatNanos());
+            new CoreSettings(core).mayRestAfter(kind == 0 ? options.heartbeatNanos() / 4 : options.heartbeatNanos());
         }
     }
 
     /** Whether nobody ticks the core. */
     boolean rests() {
-        return used && core.rests();
+        return used && core.status().rests();
     }
 
     /** After every step of the core. */
     void stepped(long now) {
         if (used) {
-            beats.rests(GROUP, core.epoch(), core.restsWith(), core.restsUnder(), now);
-            core.keepInMemory(core.rests() ? 0 : sim.parameters.options.tailBytes());
+            beats.rests(
+                    GROUP,
+                    core.status().epoch(),
+                    core.status().restsWith(),
+                    core.status().restsUnder(),
+                    now);
+            core.step(new Event.MemoryLimit(core.status().rests() ? 0 : sim.parameters.options.tailBytes()));
         }
     }
 

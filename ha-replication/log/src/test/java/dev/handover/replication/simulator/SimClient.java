@@ -2,10 +2,10 @@ package dev.handover.replication.simulator;
 
 import dev.handover.NodeId;
 import dev.handover.replication.history.Operation;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.Message;
-import dev.handover.replication.protocol.Proposal;
-import dev.handover.replication.protocol.Sessions;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.Message;
+import dev.handover.replication.protocol.internal.Proposal;
+import dev.handover.replication.protocol.internal.Sessions;
 import dev.handover.replication.simulator.SimStateMachine.Input;
 import dev.handover.replication.simulator.SimStateMachine.Kind;
 import java.util.ArrayList;
@@ -302,7 +302,9 @@ final class SimClient {
                         if (sim.isTalkative()) {
                             sim.note(target, "is asked " + this);
                         }
-                        if (waitsWhenAsked && !isRead() && target.core().asksToWait()) { // R24
+                        if (waitsWhenAsked
+                                && !isRead()
+                                && target.core().status().asksToWait()) { // R24
                             sim.after(sim.parameters.tickNanos, this::arrive);
                         } else {
                             target.shell().request(this);

@@ -2,8 +2,8 @@ package dev.handover.replication.simulator;
 
 import dev.handover.Configuration;
 import dev.handover.event.HaEvent.TakeOverStep;
-import dev.handover.replication.protocol.Effect;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Effect;
+import dev.handover.replication.protocol.internal.Message;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -134,7 +134,7 @@ final class SimCounts {
             count(Happening.FETCH);
         } else if (effect instanceof Effect.WriteEntries write
                 && replica.leads()
-                && write.entries().get(0).epoch() < replica.core().epoch()) {
+                && write.entries().get(0).epoch() < replica.core().status().epoch()) {
             count(Happening.TAIL_RECOVERED);
         } else if (effect instanceof Effect.Paced) {
             count(Happening.PACED);

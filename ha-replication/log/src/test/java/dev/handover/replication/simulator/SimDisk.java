@@ -1,10 +1,10 @@
 package dev.handover.replication.simulator;
 
-import dev.handover.replication.protocol.Effect;
-import dev.handover.replication.protocol.Event;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.RecoveredReplica;
-import dev.handover.replication.protocol.SnapshotPosition;
+import dev.handover.replication.protocol.internal.Effect;
+import dev.handover.replication.protocol.internal.Event;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.RecoveredReplica;
+import dev.handover.replication.protocol.internal.SnapshotPosition;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;

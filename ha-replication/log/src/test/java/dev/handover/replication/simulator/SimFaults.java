@@ -3,7 +3,7 @@ package dev.handover.replication.simulator;
 import dev.handover.Configuration;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.VersionedConfiguration;
-import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.internal.Event;
 
 /** Makes things go wrong, one after the other, of the kinds that are enabled in this world. */
 final class SimFaults {

@@ -2,7 +2,7 @@ package dev.handover.replication.simulator;
 
 import dev.handover.Configuration;
 import dev.handover.NodeId;
-import dev.handover.replication.protocol.ReplicaLimit;
+import dev.handover.replication.protocol.internal.ReplicaLimit;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,8 +1,8 @@
 package dev.handover.replication.simulator;
 
 import dev.handover.ReplicaId;
-import dev.handover.replication.protocol.Event;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Event;
+import dev.handover.replication.protocol.internal.Message;
 import java.util.Arrays;
 
 /**

@@ -1,8 +1,8 @@
 package dev.handover.replication.simulator;
 
-import dev.handover.replication.protocol.FeatureLevels;
-import dev.handover.replication.protocol.LeaseOptions;
-import dev.handover.replication.protocol.ProtocolOptions;
+import dev.handover.replication.protocol.internal.FeatureLevels;
+import dev.handover.replication.protocol.internal.LeaseOptions;
+import dev.handover.replication.protocol.internal.ProtocolOptions;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;

@@ -1,7 +1,7 @@
 package dev.handover.replication.simulator;
 
 import dev.handover.NodeId;
-import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.internal.Event;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

@@ -5,7 +5,7 @@ import dev.handover.ReplicaId;
 import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VersionedConfiguration;
-import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.internal.Event;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.handover.replication.simulator;
 
 import dev.handover.Configuration;
-import dev.handover.replication.protocol.FeatureLevels;
+import dev.handover.replication.protocol.internal.FeatureLevels;
 
 /**
  * Which release a node runs, by the feature level it supports (R20). In one of three worlds nodes begin with an older one and are upgraded at some restart, at the latest after

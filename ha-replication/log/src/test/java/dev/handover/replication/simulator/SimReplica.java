@@ -3,12 +3,13 @@ package dev.handover.replication.simulator;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.Role;
-import dev.handover.replication.protocol.Effect;
-import dev.handover.replication.protocol.Event;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.Message;
-import dev.handover.replication.protocol.RecoveredReplica;
-import dev.handover.replication.protocol.ReplicaProtocol;
+import dev.handover.replication.protocol.internal.CoreSettings;
+import dev.handover.replication.protocol.internal.Effect;
+import dev.handover.replication.protocol.internal.Event;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.Message;
+import dev.handover.replication.protocol.internal.RecoveredReplica;
+import dev.handover.replication.protocol.internal.ReplicaProtocol;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -102,7 +103,7 @@ final class SimReplica {
     }
 
     boolean leads() {
-        return running && core.role().leads();
+        return running && core.status().role().leads();
     }
 
     // ---- processes
@@ -131,10 +132,10 @@ final class SimReplica {
                 id,
                 recovered,
                 sim.dice::uuid);
-        core.spare().set(sim.spare.wishOfAProcess(release));
-        sim.limit.set(core.limit(), this, sim.replicas);
+        new CoreSettings(core).spare().set(sim.spare.wishOfAProcess(release));
+        sim.limit.set(new CoreSettings(core).limit(), this, sim.replicas);
         if (sim.appliers().any()) {
-            core.watchesApplier();
+            new CoreSettings(core).watchesApplier();
         }
         log = disk.log().copy();
         firstIndex = recovered.firstIndex();
@@ -325,7 +326,7 @@ final class SimReplica {
     private void tellTime() {
         long now = clock();
         if (now > lastTick && now - lastTick < momentNanos()) {
-            core.clock(now, wallMillis());
+            core.step(new Event.Clock(now, wallMillis()));
         } else {
             tick();
         }
@@ -394,7 +395,7 @@ final class SimReplica {
             perform(effect);
         }
         if (sim.parameters.leases && running) {
-            shell.publish(core.lease());
+            shell.publish(core.status().lease());
             sim.checkers.leases();
         }
     }
@@ -404,7 +405,7 @@ final class SimReplica {
 
     private void write(Event event, Effect.Write write) {
         boolean recovers = event instanceof Event.Received received && received.message() instanceof Message.Promise;
-        boolean own = core.role().leads() && !recovers;
+        boolean own = core.status().role().leads() && !recovers;
         if (log.isKept() && !own && !(write instanceof Effect.WriteState)) {
             log = log.copy();
         }
@@ -449,7 +450,7 @@ final class SimReplica {
                     node + " asks for " + fetch.fromIndex() + ", but its log begins at " + firstIndex);
             disk.fetch(fetch);
         } else if (effect instanceof Effect.Faulted faulted) {
-            boolean refused = release.refusedBy(core.configuration());
+            boolean refused = release.refusedBy(core.status().configuration());
             SimFailure.unless(
                     faultExpected || refused, "no fault without a cause", node + " has faulted: " + faulted.reason());
             end();
@@ -467,12 +468,14 @@ final class SimReplica {
                 + (isPaused() ? " paused" : "")
                 + (core == null
                         ? ""
-                        : " " + core.role() + " epoch " + core.epoch() + " log " + core.lastIndex() + " commit "
-                                + core.commitIndex() + " applied " + (shell == null ? 0 : shell.appliedIndex()));
+                        : " " + core.status().role() + " epoch " + core.status().epoch() + " log "
+                                + core.status().lastIndex() + " commit "
+                                + core.status().commitIndex() + " applied "
+                                + (shell == null ? 0 : shell.appliedIndex()));
     }
 
     boolean serves() {
-        return running && core.role() == Role.LEADER;
+        return running && core.status().role() == Role.LEADER;
     }
 
     /** A message as the core sends it, in short. */

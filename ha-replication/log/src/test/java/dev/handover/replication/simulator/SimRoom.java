@@ -1,6 +1,6 @@
 package dev.handover.replication.simulator;
 
-import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.internal.Event;
 import java.util.Set;
 import java.util.TreeSet;
 

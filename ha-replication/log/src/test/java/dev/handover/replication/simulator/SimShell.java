@@ -1,13 +1,13 @@
 package dev.handover.replication.simulator;
 
-import dev.handover.replication.protocol.Effect;
-import dev.handover.replication.protocol.Event;
-import dev.handover.replication.protocol.Lease;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.Message;
-import dev.handover.replication.protocol.Proposed;
-import dev.handover.replication.protocol.Sessions;
-import dev.handover.replication.protocol.SnapshotPosition;
+import dev.handover.replication.protocol.internal.Effect;
+import dev.handover.replication.protocol.internal.Event;
+import dev.handover.replication.protocol.internal.Lease;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.Message;
+import dev.handover.replication.protocol.internal.Proposed;
+import dev.handover.replication.protocol.internal.Sessions;
+import dev.handover.replication.protocol.internal.SnapshotPosition;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -163,9 +163,9 @@ final class SimShell {
                                 ? Message.Status.TOO_FEW_IN_SYNC
                                 : Message.Status.NOT_LEADER,
                 0,
-                replica.core().configuration() == null
+                replica.core().status().configuration() == null
                         ? null
-                        : replica.core().configuration().leader().node());
+                        : replica.core().status().configuration().leader().node());
     }
 
     // ---- the state machine
@@ -203,7 +203,7 @@ final class SimShell {
         SnapshotPosition position = new SnapshotPosition(last.index(), last.epoch(), last.timestamp());
         SimSnapshot taken = new SimSnapshot(
                 position,
-                replica.core().lineage(),
+                replica.core().status().lineage(),
                 sessions.kept(),
                 bytes.toByteArray(),
                 replica.log().upTo(last.index()),

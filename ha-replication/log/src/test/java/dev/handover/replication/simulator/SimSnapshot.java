@@ -1,7 +1,7 @@
 package dev.handover.replication.simulator;
 
-import dev.handover.replication.protocol.Sessions;
-import dev.handover.replication.protocol.SnapshotPosition;
+import dev.handover.replication.protocol.internal.Sessions;
+import dev.handover.replication.protocol.internal.SnapshotPosition;
 import java.util.List;
 import java.util.UUID;
 

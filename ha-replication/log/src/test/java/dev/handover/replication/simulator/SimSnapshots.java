@@ -1,6 +1,6 @@
 package dev.handover.replication.simulator;
 
-import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.internal.Event;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -79,7 +79,7 @@ final class SimSnapshots {
     static void send(Simulation sim, SimReplica from, SimReplica to, Event.SnapshotSendEnded ended) {
         SimSnapshot snapshot = from.disk().snapshots().newest();
         int boot = from.boot();
-        long epoch = from.core().epoch();
+        long epoch = from.core().status().epoch();
         long mean = sim.dice.chance(0.2) ? 100 * SimParameters.MILLI : 10 * sim.parameters.delayNanos;
         Runnable tell = () -> {
             if (from.boot() == boot) {
@@ -110,8 +110,8 @@ final class SimSnapshots {
         if (there) {
             to.whenAwake(() -> {
                 if (ended.to().equals(to.id())
-                        && to.core().epoch() == epoch
-                        && !to.core().role().leads()) { // R2
+                        && to.core().status().epoch() == epoch
+                        && !to.core().status().role().leads()) { // R2
                     to.disk()
                             .storeAfterWrites(
                                     snapshot, new Event.SnapshotReceived(snapshot.position(), snapshot.lineage()));

@@ -1,7 +1,7 @@
 package dev.handover.replication.simulator;
 
-import dev.handover.replication.protocol.FeatureLevels;
-import dev.handover.replication.protocol.SpareSetting.Wish;
+import dev.handover.replication.protocol.internal.FeatureLevels;
+import dev.handover.replication.protocol.internal.SpareSetting.Wish;
 
 /**
  * Whether the processes of a world want commits without the slowest member (R28). In a fifth of the worlds that have

@@ -7,8 +7,8 @@ import dev.handover.replication.history.Linearizability;
 import dev.handover.replication.history.Operation;
 import dev.handover.replication.history.SequentialModel;
 import dev.handover.replication.history.Verdict;
-import dev.handover.replication.protocol.Effect;
-import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.internal.Effect;
+import dev.handover.replication.protocol.internal.Event;
 import dev.handover.replication.simulator.SimStateMachine.Input;
 import java.util.ArrayList;
 import java.util.List;
@@ -345,14 +345,16 @@ final class Simulation {
             return false;
         }
         SimReplica leader = replica(newest.configuration().leader().node());
-        if (!leader.serves() || leader.core().epoch() != newest.configuration().epoch()) {
+        if (!leader.serves()
+                || leader.core().status().epoch() != newest.configuration().epoch()) {
             return false;
         }
         for (SimReplica replica : replicas) {
             if (!replica.isRunning()
                     || replica.shell().isTransferring()
-                    || replica.core().lastIndex() != leader.core().lastIndex()
-                    || replica.shell().appliedIndex() != leader.core().lastIndex()
+                    || replica.core().status().lastIndex()
+                            != leader.core().status().lastIndex()
+                    || replica.shell().appliedIndex() != leader.core().status().lastIndex()
                     || replica.shell().digest() != leader.shell().digest()) {
                 return false;
             }

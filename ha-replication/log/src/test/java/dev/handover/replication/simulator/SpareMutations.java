@@ -190,7 +190,7 @@ public final class SpareMutations {
                     "R26",
                     "r26-spare-grants-forgotten",
                     "promises without the grants of its earlier process",
-                    "internal/state/Grants.java",
+                    "Grants.java",
                     "long remaining = mayHaveForgotten ? periodNanos - (now - startedNanos) : 0;",
                     "long remaining = 0;"),
             new Mutation(
@@ -273,12 +273,12 @@ public final class SpareMutations {
 
     /** The protocol tests that are tried on each of them before the simulator. */
     static final List<String> TESTS = List.of(
-            "protocol.SpareCommitTest",
-            "protocol.SpareChangesTest",
-            "protocol.SpareSettingTest",
-            "protocol.PromisesTest",
-            "protocol.TailRecoveryTest",
-            "protocol.SpareLeaseTest");
+            "protocol.internal.SpareCommitTest",
+            "protocol.internal.SpareChangesTest",
+            "protocol.internal.SpareSettingTest",
+            "protocol.internal.PromisesTest",
+            "protocol.internal.TailRecoveryTest",
+            "protocol.internal.SpareLeaseTest");
 
     private SpareMutations() {}
 }

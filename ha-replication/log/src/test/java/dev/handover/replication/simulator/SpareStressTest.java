@@ -22,7 +22,7 @@ class SpareStressTest {
 
     static boolean hasSpare(Simulation world) {
         SimReplica leader = InSyncStressTest.leader(world);
-        return leader.serves() && leader.core().configuration().commitsWithoutOne();
+        return leader.serves() && leader.core().status().configuration().commitsWithoutOne();
     }
 
     /** Strikes one follower for half a failure timeout, and then for two. */

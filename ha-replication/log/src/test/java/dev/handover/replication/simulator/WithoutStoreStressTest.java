@@ -7,7 +7,7 @@ import static dev.handover.replication.simulator.PreferredLeaderStressTest.world
 
 import dev.handover.NodeId;
 import dev.handover.Repetitions;
-import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.internal.Event;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,15 +2,14 @@ package dev.handover.breakers.internal;
 
 import dev.handover.continuity.Profile;
 import dev.handover.coordination.VersionedRecord;
-import dev.handover.evidence.FlatJson;
-import dev.handover.guard.GuardAdapters;
+import dev.handover.evidence.internal.FlatJson;
 import dev.handover.guard.GuardRegistry;
 import dev.handover.guard.internal.BreakerSwitch;
 import dev.handover.guard.internal.ForcedBreakers;
+import dev.handover.guard.internal.RegistryInternals;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.node.NodeInternals;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -58,23 +57,23 @@ public final class BreakerSwitches {
 
     private BreakerSwitches(HaNode node) {
         this.node = node;
-        environment = NodeInternals.of(node).environment();
+        environment = node.internals().environment();
         firstRead = environment.newFuture();
     }
 
     /** Returns those of a node. They are empty until {@link #watch} or {@link #follow} is called. */
     public static BreakerSwitches of(HaNode node) {
-        return NodeInternals.of(node).attached(BreakerSwitches.class, () -> new BreakerSwitches(node));
+        return node.internals().attached(BreakerSwitches.class, () -> new BreakerSwitches(node));
     }
 
     /** Begins to watch the record, unless that is done already. */
     public synchronized BreakerSwitches watch() {
         try {
-            if (store == null && !NodeInternals.of(node).jobs().isClosed()) {
+            if (store == null && !node.internals().jobs().isClosed()) {
                 store = new SwitchStore(node.records(), environment, this::current);
-                NodeInternals.of(node).closeWithNode(this::scheduleEnds);
-                NodeInternals.of(node).closeWithNode(node.records().watch(SwitchStore.NAME, this::take));
-                NodeInternals.of(node).closeWithNode(environment.timers().every(1, TimeUnit.SECONDS, this::apply));
+                node.internals().closeWithNode(this::scheduleEnds);
+                node.internals().closeWithNode(node.records().watch(SwitchStore.NAME, this::take));
+                node.internals().closeWithNode(environment.timers().every(1, TimeUnit.SECONDS, this::apply));
                 node.continuity().profiles().part(PART, this::report);
             }
         } catch (UnsupportedOperationException e) {
@@ -87,7 +86,7 @@ public final class BreakerSwitches {
     /** Lets the guards of the registry and the application's breakers obey. */
     public synchronized void follow(GuardRegistry registry) {
         try {
-            GuardAdapters.checkVersion();
+            RegistryInternals.checkVersion();
         } catch (IllegalStateException e) {
             LOG.debug("operators cannot switch the breakers of this version of Resilience4j", e);
             return;

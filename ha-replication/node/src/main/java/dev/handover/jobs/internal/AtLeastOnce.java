@@ -1,6 +1,6 @@
 package dev.handover.jobs.internal;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.time.Duration;
 import java.time.Instant;
 import org.slf4j.Logger;

@@ -5,7 +5,7 @@ import dev.handover.coordination.Member;
 import dev.handover.coordination.RecordStore;
 import dev.handover.internal.ApplicationFutures;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.HaNode;
 import java.util.ArrayList;
 import java.util.List;

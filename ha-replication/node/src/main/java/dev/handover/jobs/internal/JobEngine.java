@@ -4,9 +4,8 @@ import dev.handover.Registration;
 import dev.handover.ReplicaClosedException;
 import dev.handover.coordination.RecordStore;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.GroupLeadership;
-import dev.handover.replication.internal.node.LeadershipInternals;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -124,7 +123,7 @@ public final class JobEngine implements Registration {
 
     private static String group(JobLeadership leadership) {
         return leadership.source() instanceof GroupLeadership group
-                ? LeadershipInternals.of(group).log().group().value()
+                ? group.internals().log().group().value()
                 : "";
     }
 

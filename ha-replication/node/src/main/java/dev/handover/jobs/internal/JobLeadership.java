@@ -4,13 +4,11 @@ import dev.handover.Registration;
 import dev.handover.internal.Environment;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.GroupLeadership;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
-import dev.handover.replication.internal.node.LeadershipInternals;
-import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.internal.runs.ElectionRuns;
 import dev.handover.replication.internal.runs.LingeringRuns;
 import dev.handover.replication.internal.runs.Move;
@@ -97,12 +95,12 @@ public final class JobLeadership {
             Environment environment,
             @Nullable HaNode node) {
         Object election = source instanceof GroupLeadership group
-                ? LeadershipInternals.of(group).log().group()
+                ? group.internals().log().group()
                 : source;
         runs = node == null
                 ? new ElectionRuns(environment)
-                : NodeInternals.of(node).runs().of(election);
-        lingering = node == null ? null : NodeInternals.of(node).jobs().lingering();
+                : node.internals().runs().of(election);
+        lingering = node == null ? null : node.internals().jobs().lingering();
         this.name = name;
         this.source = source;
         this.self = self;
@@ -124,7 +122,7 @@ public final class JobLeadership {
 
     /** Returns the view of a group. A leader on the other site counts as one, and a leader that is gone does not. */
     public static JobLeadership of(String name, GroupLeadership source, HaNode node) {
-        ReplicatedLog log = LeadershipInternals.of(source).log();
+        ReplicatedLog log = source.internals().log();
         BooleanSupplier follows = () -> {
             GroupStatus before = log.status();
             return !before.role().leads()
@@ -132,7 +130,7 @@ public final class JobLeadership {
                     && !log.status().role().leads();
         };
         return new JobLeadership(
-                name, source, node.id().value(), follows, NodeInternals.of(node).environment(), node);
+                name, source, node.id().value(), follows, node.internals().environment(), node);
     }
 
     public String name() {
@@ -150,8 +148,7 @@ public final class JobLeadership {
 
     /** Returns whether this instance has a colour that is not live. */
     boolean isHeldBack() {
-        return source instanceof GroupLeadership group
-                && LeadershipInternals.of(group).isHeldBack();
+        return source instanceof GroupLeadership group && group.internals().isHeldBack();
     }
 
     String self() {
@@ -321,7 +318,7 @@ public final class JobLeadership {
     /** The replica of an unknown node does not share these runs, and must keep its next leader waiting, too. */
     private ElectionRuns.Run showToReplica(ElectionRuns.Run run) {
         if (lingering == null && source instanceof GroupLeadership group) {
-            run.ended().thenRun(LeadershipInternals.of(group).beginWork()::close);
+            run.ended().thenRun(group.internals().beginWork()::close);
         }
         return run;
     }

@@ -2,7 +2,7 @@ package dev.handover.jobs.internal;
 
 import dev.handover.coordination.RecordStore;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

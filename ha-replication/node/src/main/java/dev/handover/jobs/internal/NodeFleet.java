@@ -11,8 +11,6 @@ import dev.handover.leadership.LeadershipSource;
 import dev.handover.replication.GroupLeadership;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
-import dev.handover.replication.internal.node.LeadershipInternals;
-import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.internal.runs.JobPort;
 import dev.handover.replication.internal.settings.LeaderRanks;
 import dev.handover.replication.internal.state.NoStateMachine;
@@ -55,7 +53,7 @@ final class NodeFleet implements JobFleet {
 
     @Override
     public String version() {
-        return port.version().isEmpty() ? NodeInternals.of(node).colours().version() : port.version();
+        return port.version().isEmpty() ? node.internals().colours().version() : port.version();
     }
 
     @Override
@@ -82,7 +80,7 @@ final class NodeFleet implements JobFleet {
     @Override
     public @Nullable String whyFixed(LeadershipSource source) {
         return source instanceof GroupLeadership group
-                        && node.stateMachine(LeadershipInternals.of(group).log().group())
+                        && node.stateMachine(group.internals().log().group())
                                 .filter(one -> one.unwrap() instanceof NoStateMachine)
                                 .isEmpty()
                 ? "it follows the leader of a state machine. With a name of its own, the job could move"
@@ -94,16 +92,14 @@ final class NodeFleet implements JobFleet {
         if (!(source instanceof GroupLeadership group)) {
             return null;
         }
-        Configuration configuration =
-                LeadershipInternals.of(group).log().status().configuration();
-        Map<NodeId, Integer> ranks =
-                node.leaderRanks(LeadershipInternals.of(group).log().group());
+        Configuration configuration = group.internals().log().status().configuration();
+        Map<NodeId, Integer> ranks = node.leaderRanks(group.internals().log().group());
         boolean needsFavour =
-                !NodeInternals.of(node).colours().isEmpty() || LeaderRanks.isFavoured(ranks.getOrDefault(node.id(), 0));
+                !node.internals().colours().isEmpty() || LeaderRanks.isFavoured(ranks.getOrDefault(node.id(), 0));
         return node.members().stream()
                 .filter(member -> !member.attributes().containsKey(MemberAttributes.DRAINING))
                 .map(Member::node)
-                .filter(NodeInternals.of(node).connected()::contains)
+                .filter(node.internals().connected()::contains)
                 .filter(other -> !needsFavour || LeaderRanks.isFavoured(ranks.getOrDefault(other, 0)))
                 .filter(other -> configuration != null
                         && configuration.inSync().stream()
@@ -114,12 +110,13 @@ final class NodeFleet implements JobFleet {
 
     @Override
     public int rank(LeadershipSource source, String instance) {
-        return node.leaderRanks(((LeadershipInternals) source).log().group()).getOrDefault(NodeId.of(instance), 0);
+        return node.leaderRanks(((GroupLeadership) source).internals().log().group())
+                .getOrDefault(NodeId.of(instance), 0);
     }
 
     @Override
     public CompletableFuture<?> transfer(LeadershipSource source, String successor) {
-        ReplicatedLog log = ((LeadershipInternals) source).log();
+        ReplicatedLog log = ((GroupLeadership) source).internals().log();
         return log.transferTo(NodeId.of(successor))
                 .thenAcceptAsync(
                         result -> {
@@ -129,7 +126,7 @@ final class NodeFleet implements JobFleet {
                             }
                             avoidUntilLeading(log);
                         },
-                        NodeInternals.of(node).environment().timers());
+                        node.internals().environment().timers());
     }
 
     /** The rank returns with the leadership. Otherwise it would cause a transfer in the middle of a run. */
@@ -146,6 +143,6 @@ final class NodeFleet implements JobFleet {
                     watch.close();
                     port.avoid(log.group(), false);
                 },
-                NodeInternals.of(node).environment().timers());
+                node.internals().environment().timers());
     }
 }

@@ -5,12 +5,10 @@ import dev.handover.Registration;
 import dev.handover.ReplicaClosedException;
 import dev.handover.coordination.RecordStore;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.GroupLeadership;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.internal.colours.ColourClaims;
-import dev.handover.replication.internal.node.LeadershipInternals;
-import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.internal.runs.JobPort;
 import java.time.Duration;
 import java.util.Collections;
@@ -56,14 +54,14 @@ public final class NodeJobs implements JobPort.Attachment {
     private NodeJobs(HaNode node, JobPort port) {
         this.node = node;
         this.port = port;
-        environment = NodeInternals.of(node).environment();
+        environment = node.internals().environment();
         engine = port.isClosed() ? new JobEngine(environment) : startEngine();
 
         threads = environment.newPool("handover-" + node.id() + "-jobs", MAX_THREADS, Duration.ofSeconds(5));
     }
 
     public static NodeJobs of(HaNode node) {
-        JobPort port = NodeInternals.of(node).jobs();
+        JobPort port = node.internals().jobs();
         return (NodeJobs) port.attach(() -> new NodeJobs(node, port));
     }
 
@@ -94,8 +92,8 @@ public final class NodeJobs implements JobPort.Attachment {
                 throw new IllegalStateException("node " + node.id() + " already has a job '" + plan.key()
                         + "'; close its registration first, or choose another name");
             }
-            GroupId group = LeadershipInternals.of(source).log().group();
-            ColourClaims colours = NodeInternals.of(node).colours();
+            GroupId group = source.internals().log().group();
+            ColourClaims colours = node.internals().colours();
             colours.declareJob(group);
             Job job = new Job(plan.key(), name.leadership, true, timeLimit);
             JobRunner runner = new JobRunner(
@@ -112,18 +110,16 @@ public final class NodeJobs implements JobPort.Attachment {
     }
 
     private Named name(GroupLeadership source) {
-        GroupId group = LeadershipInternals.of(source).log().group();
+        GroupId group = source.internals().log().group();
         Named known = named.get(group);
         if (known != null
                 && known.leadership.source() instanceof GroupLeadership same
-                && LeadershipInternals.of(same)
-                        .log()
-                        .equals(LeadershipInternals.of(source).log())) {
+                && same.internals().log().equals(source.internals().log())) {
             return known;
         }
         Named name = new Named(JobLeadership.of(group.value(), source, node));
         engine.add(name.leadership);
-        LeadershipInternals.of(source).log().onStatus(status -> name.leadership.changed()); // ends with the log
+        source.internals().log().onStatus(status -> name.leadership.changed()); // ends with the log
         named.put(group, name);
         return name;
     }

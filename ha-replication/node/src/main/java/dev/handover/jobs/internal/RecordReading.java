@@ -2,7 +2,7 @@ package dev.handover.jobs.internal;
 
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

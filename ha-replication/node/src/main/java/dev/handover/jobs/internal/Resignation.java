@@ -3,7 +3,7 @@ package dev.handover.jobs.internal;
 import dev.handover.TransferRefusedException;
 import dev.handover.internal.Environment;
 import dev.handover.leadership.Leadership;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.GroupLeadership;
 import dev.handover.replication.internal.runs.ElectionRuns;
 import dev.handover.replication.internal.runs.Move;

@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class AdminRefusedException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    AdminRefusedException(String message) {
+    public AdminRefusedException(String message) {
         super(message);
     }
 }

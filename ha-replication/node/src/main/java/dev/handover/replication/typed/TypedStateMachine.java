@@ -1,7 +1,7 @@
 package dev.handover.replication.typed;
 
 import dev.handover.CommandRejectedException;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.Command;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.UndecodableCommand;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Tier;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.ArchiveStores;
+import dev.handover.archive.s3.internal.S3Location;
 import dev.handover.testkit.ArchiveStoreCheck;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -5,7 +5,6 @@ import dev.handover.coordination.Member;
 import dev.handover.jobs.internal.JobBoard;
 import dev.handover.jobs.internal.JobStatus;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.node.NodeInternals;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -103,16 +102,13 @@ public final class JobMeters implements Registration {
         AtomicBoolean hasChanged = new AtomicBoolean(true);
         AtomicReference<List<Member>> members = new AtomicReference<>(List.of());
         Registration changes = board.onChange(() -> hasChanged.set(true));
-        Registration timer = NodeInternals.of(node)
-                .environment()
-                .timers()
-                .every(CHECK_SECONDS, TimeUnit.SECONDS, () -> {
-                    List<Member> now = node.members();
-                    if (hasChanged.getAndSet(false) || !now.equals(members.get())) {
-                        members.set(now);
-                        meters.follow(board);
-                    }
-                });
+        Registration timer = node.internals().environment().timers().every(CHECK_SECONDS, TimeUnit.SECONDS, () -> {
+            List<Member> now = node.members();
+            if (hasChanged.getAndSet(false) || !now.equals(members.get())) {
+                members.set(now);
+                meters.follow(board);
+            }
+        });
         return () -> {
             changes.close();
             timer.close();

@@ -5,21 +5,21 @@ import dev.handover.NodeId;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.Restore;
-import dev.handover.archive.RestoreHistory;
-import dev.handover.archive.RestorePlan;
 import dev.handover.archive.RestoreProgress;
-import dev.handover.archive.RestoreRefusedException;
 import dev.handover.archive.internal.database.DatabaseArchiveStore;
 import dev.handover.archive.internal.database.ReplacedStates;
+import dev.handover.archive.internal.reader.Restore;
+import dev.handover.archive.internal.reader.RestoreHistory;
+import dev.handover.archive.internal.reader.RestorePlan;
+import dev.handover.archive.internal.reader.RestoreRefusedException;
 import dev.handover.archive.internal.restore.RestoredHistory;
 import dev.handover.archive.internal.restore.WantedState;
 import dev.handover.continuity.Continuity;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;
-import dev.handover.io.IoErrors;
 import dev.handover.io.internal.FileSystemRules;
-import dev.handover.logging.Loggers;
+import dev.handover.io.internal.IoErrors;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
@@ -27,7 +27,7 @@ import dev.handover.replication.StateMachine;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.database.internal.DatabaseRegisters;
 import dev.handover.replication.register.internal.GroupKind;
-import dev.handover.shared.SharedCleanup;
+import dev.handover.shared.SharedState;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -328,7 +328,12 @@ public final class Rehearsal {
                     new ReplacedStates(table, "rehearsal-" + environment().randomUuid());
             try (Closeable removal = scratch.asScratch()) {
                 RestoredHistory.write(
-                        plan, plan.firstEpoch().epoch(), scratch, new SharedCleanup(), environment(), progress);
+                        plan,
+                        plan.firstEpoch().epoch(),
+                        scratch,
+                        SharedState.restoreCleanup(),
+                        environment(),
+                        progress);
                 Restored started = restore(scratch, restore -> restore.keys(ArchiveKeys.none()), () -> {});
                 return new Restored(
                         plan.lineage(), plan.loss().index(), plan.loss().time(), started.servedNanos, started.digest);

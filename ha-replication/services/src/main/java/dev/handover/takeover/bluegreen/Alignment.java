@@ -4,11 +4,10 @@ import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Role;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.TransferResult;
-import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.internal.settings.ReplicaLimits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,7 +71,7 @@ final class Alignment {
                 ledSince.remove(log.group());
             } else if (!wasJustGiven(log.group(), configuration)
                     && !isLive
-                    && !NodeInternals.of(instance.node()).runs().of(log.group()).isFinishing()) {
+                    && !instance.node().internals().runs().of(log.group()).isFinishing()) {
                 List<NodeId> targets = best(log.group(), ReplicaLimits.heirs(status), live);
                 if (!targets.isEmpty()) {
                     transfer(log, targets.get(place % targets.size()), record, caller);

@@ -8,10 +8,9 @@ import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.internal.BuildIdentity;
 import dev.handover.internal.Environment;
 import dev.handover.leadership.LeaderTask;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
-import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.takeover.internal.TaskLoop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -734,7 +733,7 @@ public final class BlueGreen implements AutoCloseable {
                 throw new IllegalArgumentException("service " + service + " was given a group twice: "
                         + sorted.stream().map(ReplicatedLog::group).toList());
             }
-            Environment environment = NodeInternals.of(node).environment();
+            Environment environment = node.internals().environment();
             traffic.runIn(environment);
             Instance instance = new Instance(
                     node,
@@ -749,7 +748,7 @@ public final class BlueGreen implements AutoCloseable {
                     new TaskLoop(environment, "handover-" + node.id() + "-blue-green"),
                     environment,
                     standbyDelay,
-                    NodeInternals.of(node)
+                    node.internals()
                             .colours()
                             .add(
                                     service,
@@ -757,7 +756,7 @@ public final class BlueGreen implements AutoCloseable {
                                     logs.isEmpty()));
             instance.claim().reportRunsTo(new ScheduledRunReports(traffic, version));
             BlueGreen started = new BlueGreen(instance, this);
-            started.withNode = NodeInternals.of(node).closeWithNode(started);
+            started.withNode = node.internals().closeWithNode(started);
             started.start(tick);
             return started;
         }

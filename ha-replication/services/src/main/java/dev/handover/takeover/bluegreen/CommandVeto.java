@@ -1,7 +1,6 @@
 package dev.handover.takeover.bluegreen;
 
 import dev.handover.GroupId;
-import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.internal.releases.Vetoes;
 import java.util.HashSet;
 import java.util.Set;
@@ -12,7 +11,7 @@ final class CommandVeto {
     private CommandVeto() {}
 
     static void update(Instance instance, @Nullable SwitchRecord record) {
-        Vetoes vetoes = NodeInternals.of(instance.node()).vetoes();
+        Vetoes vetoes = instance.node().internals().vetoes();
         if (record == null || isHeld(record, instance.colour(), instance.version())) {
             vetoes.restore(instance.service());
         } else {
@@ -22,7 +21,7 @@ final class CommandVeto {
 
     /** Keeps a waiver beyond the end of the claim, so that a retired instance blocks nothing while it shuts down. */
     static void freeze(Instance instance) {
-        Vetoes vetoes = NodeInternals.of(instance.node()).vetoes();
+        Vetoes vetoes = instance.node().internals().vetoes();
         Set<GroupId> waived = new HashSet<>(instance.node().groups());
         waived.removeIf(group -> !instance.claim().covers(group) || !vetoes.isWaived(group));
         vetoes.waive(instance.service(), waived::contains);

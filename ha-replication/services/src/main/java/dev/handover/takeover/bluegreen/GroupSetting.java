@@ -1,7 +1,7 @@
 package dev.handover.takeover.bluegreen;
 
 import dev.handover.GroupId;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.ReplicatedLog;
 import java.util.IdentityHashMap;
 import java.util.List;

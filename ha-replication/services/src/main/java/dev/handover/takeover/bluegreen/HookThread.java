@@ -1,7 +1,7 @@
 package dev.handover.takeover.bluegreen;
 
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.takeover.bluegreen.InstanceReport.Task;
 import java.time.Duration;
 import java.util.concurrent.Callable;

@@ -2,7 +2,7 @@ package dev.handover.takeover.bluegreen;
 
 import dev.handover.NodeId;
 import dev.handover.Role;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.internal.settings.ReplicaLimits;

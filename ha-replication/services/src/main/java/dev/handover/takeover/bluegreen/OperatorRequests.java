@@ -5,7 +5,7 @@ import dev.handover.SwitchRefusedException;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.VersionedRecord;
 import dev.handover.event.HaEvent.SwitchStep;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.logging.internal.Passwords;
 import dev.handover.takeover.internal.SwitchRequest;
 import dev.handover.takeover.internal.SwitchRequest.State;

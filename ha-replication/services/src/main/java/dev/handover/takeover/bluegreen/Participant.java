@@ -3,11 +3,10 @@ package dev.handover.takeover.bluegreen;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.event.HaEvent.SwitchStep;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.internal.context.WantedVersions;
-import dev.handover.replication.internal.node.NodeInternals;
-import dev.handover.replication.protocol.FeatureLevels;
+import dev.handover.replication.protocol.internal.FeatureLevels;
 import dev.handover.takeover.bluegreen.InstanceReport.Task;
 import dev.handover.takeover.bluegreen.InstanceReport.Vitals;
 import java.time.Duration;
@@ -154,8 +153,7 @@ final class Participant {
         refuses = refusesTraffic();
         finishing = runs.update(
                 instance.claim().finishing(),
-                election ->
-                        NodeInternals.of(instance.node()).runs().of(election).isFinishing(),
+                election -> instance.node().internals().runs().of(election).isFinishing(),
                 instance.now());
         instance.traffic().tick();
         boolean isLive = record != null && record.live().equals(instance.colour());
@@ -202,7 +200,7 @@ final class Participant {
         boolean hasColour = wanted.colour().equals(instance.colour());
         int rank = wanted.includes(instance.colour(), instance.version()) ? 2 : hasColour ? 1 : 0;
         WantedVersions.View view = new WantedVersions.View(wanted.toString().hashCode(), rank);
-        WantedVersions versions = NodeInternals.of(instance.node()).wantedVersions();
+        WantedVersions versions = instance.node().internals().wantedVersions();
         for (ReplicatedLog log : covered) {
             versions.set(log.group(), view);
             NodeId lost = versions.takeLostFollower(log.group());
@@ -355,8 +353,7 @@ final class Participant {
 
     private void gate(Switching current, boolean countsBreakers) {
         askReadiness(countsBreakers, answer -> {
-            String difference =
-                    NodeInternals.of(instance.node()).wantedVersions().difference(instance.claim()::covers);
+            String difference = instance.node().internals().wantedVersions().difference(instance.claim()::covers);
             Task ready = answer.isDone() ? new Task(answer.state(), difference) : answer;
             Task gate = unfollowed.isEmpty() ? ready : Task.failed(unfollowed);
             ended(current, with(report.applied(), report.warm(), gate, report.drain()));

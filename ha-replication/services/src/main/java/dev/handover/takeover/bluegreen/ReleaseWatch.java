@@ -4,7 +4,7 @@ import dev.handover.Registration;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
 import dev.handover.event.HaEvent.SwitchStep;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.takeover.bluegreen.Difference.Strength;
 import dev.handover.takeover.bluegreen.Signals.Baseline;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.handover.takeover.bluegreen;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.coordination.VersionedRecord;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;

@@ -2,7 +2,7 @@ package dev.handover.takeover.bluegreen;
 
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.time.Duration;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,6 @@ import dev.handover.coordination.Member;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
-import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.internal.settings.ReplicaLimits;
 import dev.handover.takeover.bluegreen.Evidence.GroupView;
 import dev.handover.takeover.bluegreen.Evidence.OtherGroup;
@@ -57,7 +56,7 @@ final class Survey {
         SortedMap<NodeId, InstanceReport> unfit = board.reports();
         unfit.values().removeIf(report -> report.unfit().isEmpty());
         met.add(node.id());
-        met.addAll(NodeInternals.of(node).connected());
+        met.addAll(node.internals().connected());
         Set<GroupId> named = new HashSet<>(instance.groups());
         List<GroupView> groups = new ArrayList<>();
         List<OtherGroup> others = new ArrayList<>();

@@ -3,7 +3,7 @@ package dev.handover.takeover.bluegreen;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.event.HaEvent.SwitchStep;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.takeover.bluegreen.InstanceReport.Task;
 import dev.handover.takeover.bluegreen.SwitchCore.Decision;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package dev.handover.takeover.internal;
 
 import dev.handover.internal.Environment;
 import dev.handover.internal.ManagedThread;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.time.Duration;
 import java.util.PriorityQueue;
 import org.slf4j.Logger;

@@ -4,7 +4,6 @@ import dev.handover.GroupId;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.BalanceStep;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.node.NodeInternals;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes {@link HaEvent.PartitionBalance} events about the partitions. Used on the balancer's thread. */
@@ -25,7 +24,7 @@ final class BalanceEvents {
     void publishForPartition(GroupId group, BalanceStep step, String detail) {
         node.events()
                 .publish(new HaEvent.PartitionBalance(
-                        NodeInternals.of(node).environment().now(), node.id(), group, name, step, detail));
+                        node.internals().environment().now(), node.id(), group, name, step, detail));
     }
 
     /**

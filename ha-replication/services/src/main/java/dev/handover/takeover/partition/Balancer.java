@@ -11,7 +11,6 @@ import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.TransferResult;
-import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.internal.runs.ElectionRuns;
 import dev.handover.replication.internal.runs.Move;
 import dev.handover.replication.internal.settings.LeaderRanks;
@@ -95,7 +94,7 @@ final class Balancer {
             led += status.role().leads() ? 1 : 0;
             if (status.role() == Role.FAULTED && stopped.add(log.group())) {
                 // Other instances would take the replica for a standby.
-                NodeInternals.of(node).declineStopped(log.group());
+                node.internals().declineStopped(log.group());
             }
             seen.add(configuration);
             Set<NodeId> nodes = ReplicaLimits.serving(members, log, status);
@@ -190,7 +189,7 @@ final class Balancer {
             }
         }
         if (node.isDisposable()) {
-            List<NodeId> connected = NodeInternals.of(node).connected();
+            List<NodeId> connected = node.internals().connected();
             announced.keySet().removeIf(other -> !other.equals(node.id()) && !connected.contains(other));
         }
         return announced;
@@ -271,7 +270,7 @@ final class Balancer {
     /** Returns whether a move waits for runs. One that only balances the load first lets its target warm up. */
     private boolean waits(Partition partition, NodeId target, long now) {
         GroupId group = logs.get(partition.id()).group();
-        ElectionRuns runs = NodeInternals.of(node).runs().of(group);
+        ElectionRuns runs = node.internals().runs().of(group);
         SortedMap<NodeId, Integer> ranks = node.leaderRanks(group);
         int own = ranks.getOrDefault(node.id(), 0);
         if (node.isDraining() || partition.inSync().stream().anyMatch(other -> ranks.getOrDefault(other, 0) > own)) {

@@ -7,7 +7,6 @@ import dev.handover.TransferRefusedException;
 import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
-import dev.handover.replication.internal.node.NodeInternals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -29,7 +28,7 @@ final class Draining {
     private boolean closed;
 
     Draining(HaNode node, String name, List<ReplicatedLog> logs) {
-        environment = NodeInternals.of(node).environment();
+        environment = node.internals().environment();
         this.node = node;
         this.name = name;
         this.logs = logs;

@@ -9,14 +9,13 @@ import dev.handover.ReplicaId;
 import dev.handover.TransferRefusedException;
 import dev.handover.coordination.MemberAttributes;
 import dev.handover.leadership.LeaderTask;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.GroupLeadership;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
-import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.takeover.internal.TaskLoop;
 import dev.handover.takeover.partition.internal.PartitionOwners;
 import java.io.UncheckedIOException;
@@ -90,7 +89,7 @@ public final class Partitions implements AutoCloseable {
         this.node = node;
         this.name = name;
         draining = new Draining(node, name, logs);
-        thread = new TaskLoop(NodeInternals.of(node).environment(), "handover-" + node.id() + "-partitions-" + name);
+        thread = new TaskLoop(node.internals().environment(), "handover-" + node.id() + "-partitions-" + name);
         balancer = new Balancer(node, logs, settings, new BalanceEvents(node, name, group(name, 0)), this::onThread);
     }
 
@@ -114,7 +113,7 @@ public final class Partitions implements AutoCloseable {
             joined = true;
         }
         thread.every(interval, this::tick);
-        withNode = NodeInternals.of(node).closeWithNode(this);
+        withNode = node.internals().closeWithNode(this);
     }
 
     private List<ReplicatedLog> replaceStandIns(List<ReplicatedLog> replicas) {
@@ -125,7 +124,7 @@ public final class Partitions implements AutoCloseable {
     }
 
     private List<ReplicatedLog> join(HaNode member, List<GroupId> groups, List<StateMachine> machines) {
-        NumberOfPartitions.agree(NodeInternals.of(member).environment(), member.records(), name, groups.size());
+        NumberOfPartitions.agree(member.internals().environment(), member.records(), name, groups.size());
         List<ReplicatedLog> replicas = new ArrayList<>();
         try {
             for (GroupId group : groups) {
@@ -336,7 +335,7 @@ public final class Partitions implements AutoCloseable {
 
     /** Completes when this instance is in sync in every partition; see {@link ReplicatedLog#awaitInSync}. */
     public CompletableFuture<Void> awaitInSync(Duration timeout) {
-        CompletableFuture<Void> result = NodeInternals.of(node).environment().newFuture();
+        CompletableFuture<Void> result = node.internals().environment().newFuture();
         CompletableFuture.allOf(
                         logs.stream().map(log -> log.awaitInSync(timeout)).toArray(CompletableFuture<?>[]::new))
                 .whenComplete((done, failure) -> {
@@ -389,7 +388,7 @@ public final class Partitions implements AutoCloseable {
             this.node = Objects.requireNonNull(node, "node");
             this.name = Objects.requireNonNull(name, "name");
             this.count = count;
-            nanoTime = NodeInternals.of(node).environment()::nanoTime;
+            nanoTime = node.internals().environment()::nanoTime;
         }
 
         /**

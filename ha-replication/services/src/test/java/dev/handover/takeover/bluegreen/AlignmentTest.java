@@ -8,7 +8,6 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.handover.Await;
 import dev.handover.replication.Simulated;
-import dev.handover.replication.internal.node.NodeInternals;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -45,7 +44,7 @@ class AlignmentTest {
     }
 
     private void sleep(Duration time) throws InterruptedException {
-        NodeInternals.of(service.instances.get("g1").node).environment().sleep(time.toNanos());
+        service.instances.get("g1").node.internals().environment().sleep(time.toNanos());
     }
 
     private long count(Level level) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.replication.recovery.FirstEpoch;
+import dev.handover.replication.recovery.internal.FirstEpoch;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;

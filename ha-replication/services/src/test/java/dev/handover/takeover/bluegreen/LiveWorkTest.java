@@ -8,7 +8,6 @@ import dev.handover.leadership.Leadership;
 import dev.handover.replication.MailMachine;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.Simulated;
-import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.takeover.partition.Partitions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +35,7 @@ class LiveWorkTest {
         begun.incrementAndGet();
         running.incrementAndGet();
         try {
-            NodeInternals.of(green().node).environment().sleep(TimeUnit.DAYS.toNanos(1));
+            green().node.internals().environment().sleep(TimeUnit.DAYS.toNanos(1));
         } finally {
             running.decrementAndGet();
         }
@@ -68,7 +67,7 @@ class LiveWorkTest {
                 Partitions.builder(green().node, "parts", 1).withoutState().start();
         parts.runWhileLeading(partition -> this::work);
         green().blueGreen.whileLive(this::work);
-        NodeInternals.of(green().node).environment().sleep(TimeUnit.SECONDS.toNanos(2));
+        green().node.internals().environment().sleep(TimeUnit.SECONDS.toNanos(2));
         assertThat(List.of(begun.get(), delivered.get())).containsOnly(0);
 
         switchTo("green");

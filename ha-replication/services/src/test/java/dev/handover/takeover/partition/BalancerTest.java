@@ -81,7 +81,7 @@ class BalancerTest {
     private static List<Registration> beginRuns(One one) {
         return IntStream.range(0, 2)
                 .mapToObj(partition ->
-                        one.partitions().log(partition).leadership().beginWork())
+                        one.partitions().log(partition).leadership().internals().beginWork())
                 .toList();
     }
 }

@@ -3,7 +3,7 @@ package dev.handover.testkit.internal;
 import dev.handover.Registration;
 import dev.handover.internal.ManagedThread;
 import dev.handover.internal.Scheduler;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;

@@ -2,7 +2,7 @@ package dev.handover.testkit.internal;
 
 import dev.handover.Registration;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;

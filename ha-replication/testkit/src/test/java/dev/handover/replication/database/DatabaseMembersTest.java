@@ -8,7 +8,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.DuplicateCheck;
-import dev.handover.coordination.NodeIdInUseException;
+import dev.handover.coordination.internal.NodeIdInUseException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,7 +11,7 @@ import dev.handover.replication.Command;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
-import dev.handover.replication.recovery.ForcedRecovery;
+import dev.handover.replication.recovery.internal.ForcedRecovery;
 import dev.handover.testkit.internal.SimulatedProcess;
 import dev.handover.testkit.internal.database.SimulatedDatabase;
 import dev.handover.testkit.internal.files.SimulatedDisk;

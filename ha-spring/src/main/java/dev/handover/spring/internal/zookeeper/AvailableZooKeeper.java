@@ -1,7 +1,7 @@
 package dev.handover.spring.internal.zookeeper;
 
 import dev.handover.election.LeaderElection;
-import dev.handover.election.zookeeper.ConnectStrings;
+import dev.handover.election.zookeeper.internal.ConnectStrings;
 import dev.handover.spring.internal.properties.InvalidPropertyException;
 import dev.handover.spring.internal.properties.PropertyNames;
 import dev.handover.spring.internal.properties.ZooKeeperSupport;

@@ -1,10 +1,10 @@
 package dev.handover.spring.internal.zookeeper;
 
 import dev.handover.NodeId;
-import dev.handover.election.zookeeper.EmbeddedZooKeeper;
-import dev.handover.io.ProcessLock;
+import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import dev.handover.io.internal.FileSystemRules;
-import dev.handover.logging.Loggers;
+import dev.handover.io.internal.ProcessLock;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.spring.internal.properties.InvalidPropertyException;
 import java.io.IOException;
 import java.net.BindException;

@@ -1,9 +1,8 @@
 package dev.handover.spring.internal.zookeeper;
 
 import dev.handover.election.LeaderElection;
-import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
-import dev.handover.election.zookeeper.internal.ZooKeeperInternals;
+import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import dev.handover.spring.ZooKeeperConnectionDetails;
 import dev.handover.spring.internal.connection.NamedBundle;
 import dev.handover.spring.internal.connection.TransportTls;
@@ -87,7 +86,9 @@ final class ZooKeeperBeans {
             String ofApplication = beans.containsBean("handoverNode")
                     ? StoreSetting.applicationCluster(properties, environment)
                     : null;
-            Optional.ofNullable(ofApplication).ifPresent(ZooKeeperInternals.settingsOf(builder)::clusterOfApplication);
+            if (ofApplication != null) {
+                builder.cluster(ofApplication).internals().isNamedByApplication = true;
+            }
             Optional.ofNullable(properties.cluster()).ifPresent(builder::cluster);
             Optional.ofNullable(zookeeper.sessionTimeout()).ifPresent(builder::sessionTimeout);
             builder.access(source.access("/"

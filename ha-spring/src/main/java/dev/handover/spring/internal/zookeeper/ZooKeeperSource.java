@@ -1,10 +1,9 @@
 package dev.handover.spring.internal.zookeeper;
 
-import dev.handover.election.zookeeper.CuratorSettings;
 import dev.handover.election.zookeeper.ZooKeeperAccess;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
-import dev.handover.election.zookeeper.internal.ZooKeeperInternals;
-import dev.handover.logging.Loggers;
+import dev.handover.election.zookeeper.internal.CuratorSettings;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.spring.internal.properties.HandoverProperties;
 import dev.handover.spring.internal.properties.InvalidPropertyException;
 import dev.handover.spring.internal.properties.PropertyNames;
@@ -52,7 +51,8 @@ final class ZooKeeperSource {
 
     ZooKeeperConfigurationStore.Builder newStore() {
         ZooKeeperConfigurationStore.Builder builder = ZooKeeperConfigurationStore.builder(connectString);
-        return client == null ? builder : ZooKeeperInternals.settingsOf(builder).clientNamespace(client.getNamespace());
+        builder.internals().namespace = client == null ? null : client.getNamespace();
+        return builder;
     }
 
     /** Warns if the client's namespace does not separate the election of this path. */
@@ -68,7 +68,7 @@ final class ZooKeeperSource {
      */
     static ZooKeeperConfigurationStore claimed(ZooKeeperConfigurationStore store) {
         try {
-            String refusal = ZooKeeperInternals.of(store).claimNamespace().join();
+            String refusal = store.internals().claimNamespace().join();
             if (!refusal.isEmpty()) {
                 store.close();
                 throw new InvalidPropertyException("handover.cluster", new IllegalArgumentException(refusal));

@@ -73,7 +73,7 @@ final class CacheEvictions {
         this.environment = environment;
         this.shared = shared;
         this.map = map;
-        access = SharedAccess.of(shared);
+        access = shared.internals();
         stamps = shared.cache(STAMPS, SharedCacheManager.BYTES, StampTrimmer.MAX_BYTES);
         trimmer = new StampTrimmer(shared, stamps);
         prefix = name + "/";

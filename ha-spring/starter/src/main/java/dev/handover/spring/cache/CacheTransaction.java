@@ -1,7 +1,7 @@
 package dev.handover.spring.cache;
 
 import dev.handover.HandoverException;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.spring.cache.CacheEvictions.Seen;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,6 +1,6 @@
 package dev.handover.spring.cache;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.typed.Codec;
 import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
@@ -60,7 +60,7 @@ final class EvictedKeys {
     EvictedKeys(SharedState shared, String prefix, Codec<Object> codec) {
         this.prefix = prefix;
         this.codec = codec;
-        access = SharedAccess.of(shared);
+        access = shared.internals();
         records = shared.cache(NAME, SharedCacheManager.BYTES, BYTES);
         update = access.follow(records, this::changed);
     }

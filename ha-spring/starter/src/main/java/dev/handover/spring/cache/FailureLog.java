@@ -1,7 +1,7 @@
 package dev.handover.spring.cache;
 
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 

@@ -4,7 +4,6 @@ import dev.handover.internal.Environment;
 import dev.handover.replication.typed.Codec;
 import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
-import dev.handover.shared.internal.adapters.SharedAccess;
 import dev.handover.spring.internal.cachetypes.DeclaredType;
 import dev.handover.spring.internal.cachetypes.TypedCache;
 import dev.handover.spring.internal.cachetypes.ValueTypes;
@@ -73,7 +72,7 @@ final class SharedCache implements TypedCache {
         this.map = map;
         this.codec = codec;
         evictions = new CacheEvictions(environment, shared, name, map, codec);
-        writes = new CacheWrites(environment, name, SharedAccess.of(shared), map, evictions, timeToLive);
+        writes = new CacheWrites(environment, name, shared.internals(), map, evictions, timeToLive);
         badKeys = new FailureLog(environment, name, "a call bypasses the cache");
         badReads = new FailureLog(environment, name, "a value cannot be read, which counts as a miss");
         loads = new ConcurrentHashMap<>();

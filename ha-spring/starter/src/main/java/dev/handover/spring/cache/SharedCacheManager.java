@@ -1,7 +1,7 @@
 package dev.handover.spring.cache;
 
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.typed.Codec;
 import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;

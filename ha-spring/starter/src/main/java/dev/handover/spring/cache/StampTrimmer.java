@@ -1,6 +1,6 @@
 package dev.handover.spring.cache;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
 import dev.handover.shared.SharedTransaction;
@@ -44,7 +44,7 @@ final class StampTrimmer {
     StampTrimmer(SharedState shared, SharedMap<String, byte[]> stamps) {
         this.shared = shared;
         this.stamps = stamps;
-        access = SharedAccess.of(shared);
+        access = shared.internals();
     }
 
     /** Begins a removal if one is due. Never waits for the group. */

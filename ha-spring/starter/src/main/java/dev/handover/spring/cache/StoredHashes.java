@@ -1,6 +1,6 @@
 package dev.handover.spring.cache;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.typed.Codec;
 import java.io.IOException;
 import java.lang.reflect.Field;

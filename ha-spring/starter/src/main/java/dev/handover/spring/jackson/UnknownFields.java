@@ -1,6 +1,6 @@
 package dev.handover.spring.jackson;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.Set;
 import org.slf4j.Logger;
 import tools.jackson.core.JsonParser;

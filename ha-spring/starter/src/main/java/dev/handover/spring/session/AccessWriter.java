@@ -2,7 +2,7 @@ package dev.handover.spring.session;
 
 import dev.handover.HandoverException;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.spring.session.SessionClock.Access;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package dev.handover.spring.session;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.typed.Codec;
 import dev.handover.spring.internal.serialization.FilteredSerialization;
 import java.io.IOException;

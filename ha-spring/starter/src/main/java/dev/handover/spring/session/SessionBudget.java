@@ -2,7 +2,7 @@ package dev.handover.spring.session;
 
 import dev.handover.OverloadedException;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.Consistency;
 import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
@@ -57,7 +57,7 @@ final class SessionBudget {
         this.environment = environment;
         this.shared = shared;
         this.clock = clock;
-        access = SharedAccess.of(shared);
+        access = shared.internals();
         sessions = shared.map(SessionKeys.SESSIONS, Outline.CODEC);
         nextSearchNanos = environment.nanoTime();
         nextLogNanos = nextSearchNanos;

@@ -1,7 +1,7 @@
 package dev.handover.spring.session;
 
 import dev.handover.Registration;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.shared.internal.adapters.SharedAccess;
 import java.io.IOException;
 import java.io.UncheckedIOException;

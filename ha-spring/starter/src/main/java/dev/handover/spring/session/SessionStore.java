@@ -8,7 +8,6 @@ import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
 import dev.handover.shared.SharedTransaction;
 import dev.handover.shared.internal.adapters.SessionKeys;
-import dev.handover.shared.internal.adapters.SharedAccess;
 import dev.handover.spring.session.SessionClock.Access;
 import java.time.Duration;
 import java.util.Comparator;
@@ -182,7 +181,7 @@ final class SessionStore {
                 boolean isOptimistic = alwaysCommits && attempts == 1;
                 SharedTransaction transaction = shared.transaction();
                 Outcome outcome =
-                        attempt.apply(isOptimistic ? SharedAccess.of(shared).readingOwnCopy(transaction) : transaction);
+                        attempt.apply(isOptimistic ? shared.internals().readingOwnCopy(transaction) : transaction);
                 if (outcome == Outcome.DONE || (outcome == Outcome.NO_SESSION && !isOptimistic)) {
                     return outcome == Outcome.DONE;
                 }

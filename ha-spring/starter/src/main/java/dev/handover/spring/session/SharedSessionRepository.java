@@ -65,7 +65,7 @@ public final class SharedSessionRepository implements FindByIndexNameSessionRepo
      * @param attributes stores the value of each attribute; the same on all instances
      */
     public SharedSessionRepository(SharedState shared, Codec<Object> attributes) {
-        access = SharedAccess.of(shared);
+        access = shared.internals();
         ReplicatedLog log = access.log();
         Environment environment = Environment.ofHolder(log);
         clock = new SessionClock(environment, log);

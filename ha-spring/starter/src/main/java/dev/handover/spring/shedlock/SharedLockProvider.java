@@ -1,7 +1,7 @@
 package dev.handover.spring.shedlock;
 
 import dev.handover.HandoverException;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.shared.SharedState;
 import dev.handover.shared.internal.locks.JobLocks;
 import java.util.Objects;

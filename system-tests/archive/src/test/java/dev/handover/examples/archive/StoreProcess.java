@@ -1,7 +1,7 @@
 package dev.handover.examples.archive;
 
 import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.FileArchiveStore;
+import dev.handover.archive.internal.store.FileArchiveStore;
 import dev.handover.harness.Child;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;

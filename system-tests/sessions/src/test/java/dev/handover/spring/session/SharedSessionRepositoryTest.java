@@ -20,7 +20,6 @@ import dev.handover.shared.SharedStatus;
 import dev.handover.shared.SmallStates;
 import dev.handover.shared.internal.adapters.RequestThreads;
 import dev.handover.shared.internal.adapters.SessionKeys;
-import dev.handover.shared.internal.adapters.SharedAccess;
 import dev.handover.spring.internal.serialization.FilteredSerialization;
 import dev.handover.testkit.InMemoryCluster;
 import dev.handover.testkit.SimulatedClusters;
@@ -524,12 +523,12 @@ class SharedSessionRepositoryTest {
     }
 
     private String refusal(Instance instance) {
-        return SharedAccess.of(instance.shared).refusals().recent();
+        return instance.shared.internals().refusals().recent();
     }
 
     @Test
     void shouldEndTheSessionsOfACrawlerFirstAtTenTimesTheBudget() throws InterruptedException {
-        long budget = SharedAccess.of(a.shared).roomBytes() / 2;
+        long budget = a.shared.internals().roomBytes() / 2;
         String user = a.create(ALICE.andThen(holding(3000)));
         String shopper = a.create(holding(500));
         sleep(1500);
@@ -579,9 +578,7 @@ class SharedSessionRepositoryTest {
         for (int i = 0; i < 20; i++) {
             a.create(holding(5000));
         }
-        a.shared
-                .map("filler")
-                .put("all", "x".repeat((int) SharedAccess.of(a.shared).freeBytes() - 1000));
+        a.shared.map("filler").put("all", "x".repeat((int) a.shared.internals().freeBytes() - 1000));
 
         assertThat(c.sessions.findById(a.create(ALICE.andThen(holding(5000))))).isNotNull();
     }
@@ -594,7 +591,7 @@ class SharedSessionRepositoryTest {
                 Stream.generate(() -> a.create(holding(20_000))).limit(40).toList();
 
         assertThat(sessionsOf("ann")).containsExactly(id);
-        assertThat(SharedAccess.of(a.shared).refusals().evictedSessions())
+        assertThat(a.shared.internals().refusals().evictedSessions())
                 .isPositive()
                 .isEqualTo(anonymous.stream()
                         .filter(one -> a.sessions.findById(one) == null)

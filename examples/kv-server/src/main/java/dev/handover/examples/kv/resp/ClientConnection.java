@@ -5,7 +5,7 @@ import dev.handover.examples.kv.store.AnswerCodec;
 import dev.handover.examples.kv.store.Read;
 import dev.handover.examples.kv.store.Write;
 import dev.handover.examples.kv.store.WriteCodec;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.EventLoopLog;
 import io.netty.buffer.ByteBuf;

@@ -1,8 +1,8 @@
 package dev.handover.examples.kv.resp;
 
 import dev.handover.examples.kv.store.KvStateMachine;
-import dev.handover.logging.Loggers;
-import dev.handover.netty.port.PortErrors;
+import dev.handover.logging.internal.Loggers;
+import dev.handover.netty.internal.PortErrors;
 import dev.handover.replication.EventLoopLog;
 import dev.handover.replication.ReplicatedLog;
 import io.netty.bootstrap.ServerBootstrap;

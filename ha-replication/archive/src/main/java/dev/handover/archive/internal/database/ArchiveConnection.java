@@ -1,7 +1,7 @@
 package dev.handover.archive.internal.database;
 
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.database.internal.ConnectionLife;
 import dev.handover.replication.database.internal.DatabaseException;
 import dev.handover.replication.database.internal.DatabaseException.Kind;

@@ -5,7 +5,7 @@ import dev.handover.archive.internal.database.ArchiveConnection.Request;
 import dev.handover.archive.internal.store.BlockedException;
 import dev.handover.internal.Environment;
 import dev.handover.internal.ManagedThread;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.database.internal.ConnectionLife;
 import dev.handover.replication.database.internal.ConnectionLife.Remedy;
 import dev.handover.replication.database.internal.DatabaseException;

@@ -9,8 +9,8 @@ import dev.handover.archive.internal.format.EntryWriter;
 import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.LogObjects;
 import dev.handover.replication.database.internal.DatabaseException;
-import dev.handover.replication.protocol.Effect;
-import dev.handover.replication.protocol.internal.state.WriteThroughIds;
+import dev.handover.replication.protocol.internal.Effect;
+import dev.handover.replication.protocol.internal.WriteThroughIds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -69,7 +69,7 @@ public final class WriteThroughRows {
     public WriteThroughRows(ArchiveSettings archive, GroupId group) {
         store = (DatabaseArchiveStore) archive.store();
         connection = store.connection();
-        keys = KeyRing.of(archive.keys());
+        keys = archive.keys().internals();
         this.group = group;
         prefix = DatabaseArchiveStore.HIDDEN + "w/" + group + "/";
     }
@@ -181,7 +181,7 @@ public final class WriteThroughRows {
     /**
      * Returns all complete batches of a history, in the order in which they apply. Blocks.
      *
-     * @throws dev.handover.archive.DamagedObjectException if one does not verify
+     * @throws dev.handover.archive.internal.format.DamagedObjectException if one does not verify
      */
     public List<Effect.WriteThrough> batches(UUID lineage) throws IOException {
         List<Effect.WriteThrough> batches = new ArrayList<>();

@@ -1,6 +1,6 @@
 package dev.handover.archive.internal.format;
 
-import dev.handover.replication.protocol.SnapshotPosition;
+import dev.handover.replication.protocol.internal.SnapshotPosition;
 import java.util.Comparator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -2,9 +2,8 @@ package dev.handover.archive.internal.format;
 
 import dev.handover.GroupId;
 import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.DamagedObjectException;
 import dev.handover.archive.internal.format.ArchiveName.Kind;
-import dev.handover.replication.protocol.SnapshotPosition;
+import dev.handover.replication.protocol.internal.SnapshotPosition;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;

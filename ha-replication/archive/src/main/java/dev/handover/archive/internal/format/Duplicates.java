@@ -1,10 +1,9 @@
 package dev.handover.archive.internal.format;
 
 import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.DamagedObjectException;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveName.Kind;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;

@@ -1,7 +1,6 @@
 package dev.handover.archive.internal.format;
 
-import dev.handover.archive.DamagedObjectException;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Arrays;
@@ -123,7 +122,7 @@ public final class EntryReader implements Closeable {
     }
 
     private DamagedObjectException damaged(String what) {
-        return DamagedObjects.exception(header.encode().name().toString(), what);
+        return new DamagedObjectException(header.encode().name().toString(), what);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package dev.handover.archive.internal.format;
 
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -4,19 +4,14 @@ import dev.handover.archive.ArchiveKeys;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.function.Function;
 import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
-import org.jspecify.annotations.Nullable;
 
 /** The content of {@link ArchiveKeys}, which is no part of the public API. Immutable. */
 public final class KeyRing {
     /** Has no key. */
     public static final KeyRing NONE = new KeyRing(Map.of());
-
-    private static volatile @Nullable Function<ArchiveKeys, KeyRing> access;
 
     private final Map<String, SecretKey> keys;
 
@@ -27,15 +22,6 @@ public final class KeyRing {
      */
     public KeyRing(Map<String, SecretKey> keys) {
         this.keys = keys;
-    }
-
-    /** Called by {@link ArchiveKeys} when that class is initialized, and therefore before it has an instance. */
-    public static void install(Function<ArchiveKeys, KeyRing> function) {
-        access = function;
-    }
-
-    public static KeyRing of(ArchiveKeys keys) {
-        return Objects.requireNonNull(access, "access").apply(keys);
     }
 
     /** Returns the name of the key that encrypts new objects; empty if there is none. */

@@ -3,7 +3,7 @@ package dev.handover.archive.internal.format;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.internal.Environment;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,14 +42,14 @@ public final class LogObjects {
      * Reads an object.
      *
      * @param place where it is stored, for messages
-     * @throws dev.handover.archive.DamagedObjectException if it does not verify
+     * @throws dev.handover.archive.internal.format.DamagedObjectException if it does not verify
      */
     public static Decoded decode(String place, byte[] object, KeyRing keys) throws IOException {
         ArchiveName name;
         try {
             name = ArchiveHeader.read(new ByteArrayInputStream(object)).name();
         } catch (IOException | IllegalArgumentException e) {
-            throw DamagedObjects.exception(place, String.valueOf(e.getMessage()));
+            throw new DamagedObjectException(place, String.valueOf(e.getMessage()));
         }
         try (ObjectReader in = new ObjectReader(name, new ByteArrayInputStream(object), keys);
                 EntryReader reader = new EntryReader(in)) {

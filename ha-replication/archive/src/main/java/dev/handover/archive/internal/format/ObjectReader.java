@@ -1,7 +1,6 @@
 package dev.handover.archive.internal.format;
 
-import dev.handover.archive.DamagedObjectException;
-import dev.handover.io.IoErrors;
+import dev.handover.io.internal.IoErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -59,10 +58,10 @@ public final class ObjectReader extends InputStream {
         } catch (ConnectionLostException e) {
             throw e;
         } catch (IOException e) {
-            throw DamagedObjects.exception(name, e.getMessage() == null ? e.toString() : e.getMessage());
+            throw new DamagedObjectException(name, e.getMessage() == null ? e.toString() : e.getMessage());
         }
         if (!read.name().equals(expected)) {
-            throw DamagedObjects.exception(name, "it is another object, whose name is " + read.name());
+            throw new DamagedObjectException(name, "it is another object, whose name is " + read.name());
         }
         return read;
     }
@@ -146,7 +145,8 @@ public final class ObjectReader extends InputStream {
         number++;
         if ((word & BlockCodec.LAST) != 0) {
             if (new Connection().read() >= 0) {
-                throw DamagedObjects.exception(name, "something follows its last block, from byte " + position + " on");
+                throw new DamagedObjectException(
+                        name, "something follows its last block, from byte " + position + " on");
             }
             ended = true;
         }
@@ -198,7 +198,7 @@ public final class ObjectReader extends InputStream {
         byte[] bytes = new Connection().readNBytes(length);
         position += bytes.length;
         if (bytes.length < length) {
-            throw DamagedObjects.exception(
+            throw new DamagedObjectException(
                     name,
                     "it ends after " + position
                             + " bytes, before its last block: it was cut off, or not all of it came");
@@ -207,7 +207,7 @@ public final class ObjectReader extends InputStream {
     }
 
     private DamagedObjectException damaged(long begin, String what) {
-        return DamagedObjects.exception(name, "block " + number + " at byte " + begin + ": " + what);
+        return new DamagedObjectException(name, "block " + number + " at byte " + begin + ": " + what);
     }
 
     @Override

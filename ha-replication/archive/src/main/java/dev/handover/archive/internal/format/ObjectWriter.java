@@ -7,7 +7,7 @@ import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveName.Kind;
 import dev.handover.internal.Environment;
-import dev.handover.replication.storage.SnapshotInfo;
+import dev.handover.replication.storage.internal.SnapshotInfo;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
@@ -73,7 +73,7 @@ public final class ObjectWriter {
     /**
      * Stores a snapshot.
      *
-     * @param content the content of a {@link dev.handover.replication.storage.SnapshotSource}
+     * @param content the content of a {@link dev.handover.replication.storage.internal.SnapshotSource}
      */
     public Stored snapshot(SnapshotInfo info, @Nullable Configuration configuration, InputStream content)
             throws IOException {

@@ -1,16 +1,16 @@
 package dev.handover.archive.internal.maintenance;
 
 import dev.handover.Configuration;
-import dev.handover.archive.ArchiveSource;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.Duplicates;
 import dev.handover.archive.internal.format.HistoryLink;
 import dev.handover.archive.internal.format.KeyRing;
+import dev.handover.archive.internal.source.ArchiveSource;
 import dev.handover.archive.internal.store.NewestStateStore;
 import dev.handover.event.HaEvent.ArchiveStep;
-import dev.handover.replication.storage.SnapshotInfo;
+import dev.handover.replication.storage.internal.SnapshotInfo;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;

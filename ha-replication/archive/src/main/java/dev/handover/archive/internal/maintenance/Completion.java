@@ -2,14 +2,14 @@ package dev.handover.archive.internal.maintenance;
 
 import dev.handover.Configuration;
 import dev.handover.archive.ArchiveSettings;
-import dev.handover.archive.ArchiveSource;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Range;
 import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectWriter;
+import dev.handover.archive.internal.source.ArchiveSource;
 import dev.handover.internal.Environment;
-import dev.handover.replication.storage.SnapshotInfo;
+import dev.handover.replication.storage.internal.SnapshotInfo;
 import java.io.IOException;
 import java.util.List;
 
@@ -27,7 +27,7 @@ public final class Completion {
         this.environment = environment;
         this.source = source;
         this.store = store;
-        keys = KeyRing.of(settings.keys());
+        keys = settings.keys().internals();
     }
 
     /** Returns the last entry that can be restored; 0 if there is none. */

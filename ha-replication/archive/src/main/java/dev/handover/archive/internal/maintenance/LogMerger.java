@@ -1,16 +1,16 @@
 package dev.handover.archive.internal.maintenance;
 
 import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.DamagedObjectException;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveName;
+import dev.handover.archive.internal.format.DamagedObjectException;
 import dev.handover.archive.internal.format.EntryReader;
 import dev.handover.archive.internal.format.EntryWriter;
 import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.archive.internal.format.ObjectWriter;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;

@@ -2,21 +2,20 @@ package dev.handover.archive.internal.maintenance;
 
 import dev.handover.Configuration;
 import dev.handover.archive.ArchiveSettings;
-import dev.handover.archive.ArchiveSource;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Range;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveManifest;
 import dev.handover.archive.internal.format.ArchiveName;
-import dev.handover.archive.internal.format.KeyRing;
+import dev.handover.archive.internal.source.ArchiveSource;
 import dev.handover.archive.internal.store.MeteredStore;
 import dev.handover.archive.internal.store.NewestStateStore;
 import dev.handover.event.HaEvent.ArchiveStep;
 import dev.handover.internal.Environment;
-import dev.handover.io.IoErrors;
-import dev.handover.logging.Loggers;
-import dev.handover.replication.storage.SnapshotInfo;
+import dev.handover.io.internal.IoErrors;
+import dev.handover.logging.internal.Loggers;
+import dev.handover.replication.storage.internal.SnapshotInfo;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
@@ -491,7 +490,7 @@ public final class MaintenanceScheduler {
         List<Stored> all = manifests.manifests();
         ArchiveName last = all.isEmpty() ? null : all.get(all.size() - 1).name();
         if (last != null && !last.equals(seen)) {
-            ArchiveManifest manifest = Inventory.newest(store, KeyRing.of(settings.keys()), manifests);
+            ArchiveManifest manifest = Inventory.newest(store, settings.keys().internals(), manifests);
             damage = manifest == null ? Damage.NONE : Damage.shown(manifest);
             unreadable = "";
             seen = last;

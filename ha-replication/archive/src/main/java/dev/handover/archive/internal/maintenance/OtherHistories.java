@@ -2,7 +2,6 @@ package dev.handover.archive.internal.maintenance;
 
 import dev.handover.Configuration;
 import dev.handover.GroupId;
-import dev.handover.archive.ArchiveSource;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.internal.format.ArchiveAge;
 import dev.handover.archive.internal.format.ArchiveHistory;
@@ -11,6 +10,7 @@ import dev.handover.archive.internal.format.ArchiveName;
 import dev.handover.archive.internal.format.ArchiveName.Kind;
 import dev.handover.archive.internal.format.OtherHistory;
 import dev.handover.archive.internal.format.OtherHistory.End;
+import dev.handover.archive.internal.source.ArchiveSource;
 import dev.handover.event.HaEvent.ArchiveStep;
 import java.io.IOException;
 import java.util.ArrayList;

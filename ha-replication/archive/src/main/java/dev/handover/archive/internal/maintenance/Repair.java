@@ -1,17 +1,17 @@
 package dev.handover.archive.internal.maintenance;
 
 import dev.handover.Configuration;
-import dev.handover.archive.ArchiveSource;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Range;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveName.Kind;
 import dev.handover.archive.internal.format.EntryWriter;
 import dev.handover.archive.internal.format.ObjectWriter;
+import dev.handover.archive.internal.source.ArchiveSource;
 import dev.handover.internal.Environment;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.storage.SnapshotInfo;
-import dev.handover.replication.storage.SnapshotSource;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.storage.internal.SnapshotInfo;
+import dev.handover.replication.storage.internal.SnapshotSource;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

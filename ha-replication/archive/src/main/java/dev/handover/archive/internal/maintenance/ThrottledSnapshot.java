@@ -1,7 +1,7 @@
 package dev.handover.archive.internal.maintenance;
 
 import dev.handover.internal.Environment;
-import dev.handover.replication.storage.SnapshotSource;
+import dev.handover.replication.storage.internal.SnapshotSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

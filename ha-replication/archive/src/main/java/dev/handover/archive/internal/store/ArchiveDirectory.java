@@ -1,11 +1,10 @@
 package dev.handover.archive.internal.store;
 
-import dev.handover.archive.FileArchiveStore;
 import dev.handover.internal.Environment;
 import dev.handover.internal.Mutex;
-import dev.handover.io.IoErrors;
-import dev.handover.io.WholeFile;
-import dev.handover.logging.Loggers;
+import dev.handover.io.internal.IoErrors;
+import dev.handover.io.internal.WholeFile;
+import dev.handover.logging.internal.Loggers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;

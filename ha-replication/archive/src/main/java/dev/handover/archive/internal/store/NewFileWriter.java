@@ -1,6 +1,6 @@
 package dev.handover.archive.internal.store;
 
-import dev.handover.replication.storage.DirectAccess;
+import dev.handover.replication.storage.internal.DirectAccess;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;

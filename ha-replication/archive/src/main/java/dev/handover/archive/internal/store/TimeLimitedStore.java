@@ -59,6 +59,13 @@ public final class TimeLimitedStore implements ArchiveStore, Environment.Holder 
         threads = new StoreThreads(environment, threadName);
     }
 
+    /** Returns a store for reading an archive, with a time limit for its operations. Its threads end on their own. */
+    public static TimeLimitedStore of(ArchiveStore store) {
+        return store instanceof TimeLimitedStore limited
+                ? limited
+                : new TimeLimitedStore(Environment.ofHolder(store), store, "handover-archive");
+    }
+
     @Override
     public Environment environment() {
         return environment;

@@ -1,13 +1,12 @@
 package dev.handover.archive.internal.upload;
 
 import dev.handover.Configuration;
-import dev.handover.archive.ArchiveSource;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
-import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectWriter;
 import dev.handover.archive.internal.maintenance.MaintenanceScheduler;
+import dev.handover.archive.internal.source.ArchiveSource;
 import dev.handover.event.HaEvent.ArchiveStep;
-import dev.handover.replication.storage.SnapshotInfo;
+import dev.handover.replication.storage.internal.SnapshotInfo;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -157,7 +156,7 @@ final class ActiveUpload {
                 new ObjectWriter(
                         group.environment(),
                         group.store(),
-                        KeyRing.of(group.settings().keys()),
+                        group.settings().keys().internals(),
                         source.group(),
                         configuration.lineage(),
                         source.self().node(),

@@ -1,11 +1,12 @@
 package dev.handover.archive.internal.upload;
 
 import dev.handover.archive.ArchiveSettings;
-import dev.handover.archive.ArchiveSource;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.internal.maintenance.Completion;
 import dev.handover.archive.internal.maintenance.KeyCheck;
 import dev.handover.archive.internal.maintenance.MaintenanceScheduler;
+import dev.handover.archive.internal.source.ArchiveResources;
+import dev.handover.archive.internal.source.ArchiveSource;
 import dev.handover.archive.internal.store.NewestStateStore;
 import dev.handover.internal.Environment;
 

@@ -1,13 +1,13 @@
 package dev.handover.archive.internal.upload;
 
 import dev.handover.Configuration;
-import dev.handover.archive.ArchiveSource;
 import dev.handover.archive.internal.format.ArchiveEnd;
 import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.source.ArchiveSource;
 import dev.handover.archive.internal.store.BlockedException;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.SnapshotPosition;
-import dev.handover.replication.storage.SnapshotInfo;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.SnapshotPosition;
+import dev.handover.replication.storage.internal.SnapshotInfo;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package dev.handover.archive.internal.upload;
 
 import dev.handover.Configuration;
-import dev.handover.archive.ArchiveSource;
-import dev.handover.replication.site.Turns;
+import dev.handover.archive.internal.source.ArchiveSource;
+import dev.handover.replication.site.internal.Turns;
 import java.util.Objects;
 
 /**

@@ -4,16 +4,16 @@ import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.archive.ArchiveSettings;
-import dev.handover.archive.ArchiveSource;
 import dev.handover.archive.ArchiveStatus;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Range;
-import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.maintenance.BlockedReporter;
 import dev.handover.archive.internal.maintenance.Completion;
 import dev.handover.archive.internal.maintenance.KeyCheck;
 import dev.handover.archive.internal.maintenance.MaintenanceScheduler;
+import dev.handover.archive.internal.source.ArchiveResources;
+import dev.handover.archive.internal.source.ArchiveSource;
 import dev.handover.archive.internal.store.MeteredStore;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.ArchiveStep;
@@ -119,7 +119,7 @@ public final class GroupArchiver implements UploadProgress {
         backoff = new StoreBackoff(blocked, times.retryNanos());
         KeyCheck keyCheck = new KeyCheck(
                 store,
-                KeyRing.of(settings.keys()),
+                settings.keys().internals(),
                 source.group(),
                 source.self().node());
         maintenance = new MaintenanceScheduler(
@@ -137,7 +137,7 @@ public final class GroupArchiver implements UploadProgress {
 
     /** The replica is archived no more. */
     public void end() {
-        EntryBuffer.of(source).end();
+        source.newest().end();
     }
 
     /** Whether there may be something to do; cheap. */
@@ -367,12 +367,12 @@ public final class GroupArchiver implements UploadProgress {
         if (current != null) {
             current.forgetUploader();
         }
-        EntryBuffer.of(source).stop();
+        source.newest().stop();
     }
 
     private void stopUploading() {
         uploading = null;
-        EntryBuffer.of(source).stop();
+        source.newest().stop();
         maintenance.pause();
     }
 

@@ -1,12 +1,14 @@
 package dev.handover.archive.internal.upload;
 
 import dev.handover.Configuration;
-import dev.handover.archive.ArchiveSource;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.EntryWriter;
 import dev.handover.archive.internal.format.ObjectWriter;
+import dev.handover.archive.internal.source.ArchiveResources;
+import dev.handover.archive.internal.source.ArchiveSource;
+import dev.handover.archive.internal.source.EntryBuffer;
 import dev.handover.internal.Environment;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +53,7 @@ final class LogUploader {
         this.objects = objects;
         this.intervalNanos = intervalNanos;
         this.archivedTo = archivedTo;
-        newest = EntryBuffer.of(source);
+        newest = source.newest();
         newest.stop(); // its entries may belong to another history
     }
 

@@ -1,7 +1,7 @@
 package dev.handover.archive.internal.upload;
 
 import dev.handover.archive.internal.maintenance.BlockedReporter;
-import dev.handover.io.IoErrors;
+import dev.handover.io.internal.IoErrors;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -6,15 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.archive.ArchiveKeys;
-import dev.handover.archive.DamagedObjectException;
 import dev.handover.archive.MemoryStore;
 import dev.handover.archive.internal.format.ArchiveHistory.Range;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.internal.Environment;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.LogEntry.Kind;
-import dev.handover.replication.protocol.SnapshotPosition;
-import dev.handover.replication.storage.SnapshotInfo;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry.Kind;
+import dev.handover.replication.protocol.internal.SnapshotPosition;
+import dev.handover.replication.storage.internal.SnapshotInfo;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -42,7 +41,7 @@ class ArchiveFormatTest {
     }
 
     private ObjectWriter writer(ArchiveKeys keys) {
-        return new ObjectWriter(Environment.SYSTEM, store, KeyRing.of(keys), GROUP, LINEAGE, NodeId.of("a"));
+        return new ObjectWriter(Environment.SYSTEM, store, keys.internals(), GROUP, LINEAGE, NodeId.of("a"));
     }
 
     private List<LogEntry> entries(long first, int count) {
@@ -86,7 +85,7 @@ class ArchiveFormatTest {
     private List<LogEntry> read(ArchiveName name, byte[] object, ArchiveKeys keys) throws IOException {
         List<LogEntry> entries = new ArrayList<>();
         try (EntryReader reader =
-                new EntryReader(new ObjectReader(name, new ByteArrayInputStream(object), KeyRing.of(keys)))) {
+                new EntryReader(new ObjectReader(name, new ByteArrayInputStream(object), keys.internals()))) {
             for (LogEntry entry = reader.next(); entry != null; entry = reader.next()) {
                 entries.add(entry);
             }

@@ -8,16 +8,16 @@ import dev.handover.NodeId;
 import dev.handover.Tier;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveSettings;
-import dev.handover.archive.ArchiveVerification;
 import dev.handover.archive.FakeSource;
 import dev.handover.archive.MemoryStore;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveName.Kind;
-import dev.handover.archive.internal.upload.ArchiveResources;
+import dev.handover.archive.internal.reader.ArchiveVerification;
+import dev.handover.archive.internal.source.ArchiveResources;
 import dev.handover.archive.internal.upload.GroupArchiver;
 import dev.handover.internal.Environment;
-import dev.handover.replication.protocol.SnapshotPosition;
-import dev.handover.replication.storage.SnapshotInfo;
+import dev.handover.replication.protocol.internal.SnapshotPosition;
+import dev.handover.replication.storage.internal.SnapshotInfo;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Base64;
@@ -80,7 +80,7 @@ class DuplicatesTest {
         ObjectContent content = header.header().kind() == Kind.LOG
                 ? entries.content()
                 : ObjectContent.of(InputStream.nullInputStream());
-        try (ObjectEncoder object = new ObjectEncoder(header, content, KeyRing.of(keys(0)), CompressionBudget.NONE)) {
+        try (ObjectEncoder object = new ObjectEncoder(header, content, keys(0).internals(), CompressionBudget.NONE)) {
             store.putIfAbsent(header.name().toString(), object);
         }
         return header.name();
@@ -139,7 +139,7 @@ class DuplicatesTest {
         ArchiveName old = store(header(kind, 1, generation));
         ArchiveName best =
                 new ArchiveName(GROUP, LINEAGE, kind, old.first(), old.last(), old.epoch(), old.timeMillis(), id);
-        KeyRing keys = KeyRing.of(keys(1, 0));
+        KeyRing keys = keys(1, 0).internals();
         ArchiveName renewed;
         try (ObjectReader in = new ObjectReader(old, store.get(old.toString()), keys)) {
             renewed = new ObjectWriter(Environment.SYSTEM, store, keys, GROUP, LINEAGE, NodeId.of("b"))

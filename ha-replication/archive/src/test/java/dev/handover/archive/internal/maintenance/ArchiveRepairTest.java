@@ -11,7 +11,6 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStatus;
-import dev.handover.archive.ArchiveVerification;
 import dev.handover.archive.FakeSource;
 import dev.handover.archive.MemoryStore;
 import dev.handover.archive.internal.format.ArchiveHistory;
@@ -19,9 +18,9 @@ import dev.handover.archive.internal.format.ArchiveHistory.Range;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveName.Kind;
 import dev.handover.archive.internal.format.EntryWriter;
-import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectWriter;
-import dev.handover.archive.internal.upload.ArchiveResources;
+import dev.handover.archive.internal.reader.ArchiveVerification;
+import dev.handover.archive.internal.source.ArchiveResources;
 import dev.handover.archive.internal.upload.GroupArchiver;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.ArchiveStep;
@@ -300,7 +299,7 @@ class ArchiveRepairTest {
         ObjectWriter objects = new ObjectWriter(
                 Environment.SYSTEM,
                 store,
-                KeyRing.of(keys("k", 1)),
+                keys("k", 1).internals(),
                 GROUP,
                 LINEAGE,
                 wrong.self().node());

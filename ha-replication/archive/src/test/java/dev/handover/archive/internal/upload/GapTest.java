@@ -8,6 +8,7 @@ import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.FakeSource;
 import dev.handover.archive.MemoryStore;
 import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.source.ArchiveResources;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.ArchiveStep;
 import dev.handover.internal.Environment;

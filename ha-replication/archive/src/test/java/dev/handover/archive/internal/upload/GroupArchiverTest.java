@@ -11,8 +11,6 @@ import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStatus;
 import dev.handover.archive.FakeSource;
 import dev.handover.archive.MemoryStore;
-import dev.handover.archive.RestoreHistory;
-import dev.handover.archive.RestoreTestArchive;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveManifest;
@@ -20,12 +18,14 @@ import dev.handover.archive.internal.format.ArchiveMemory;
 import dev.handover.archive.internal.format.ArchiveName;
 import dev.handover.archive.internal.format.CompressionBudget;
 import dev.handover.archive.internal.format.EntryReader;
-import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectReader;
+import dev.handover.archive.internal.reader.RestoreHistory;
+import dev.handover.archive.internal.reader.RestoreTestArchive;
+import dev.handover.archive.internal.source.ArchiveResources;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.ArchiveStep;
 import dev.handover.internal.Environment;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -73,8 +73,10 @@ class GroupArchiverTest {
     private void assertArchived(long first, long last) throws IOException {
         long next = first;
         for (Stored log : history().cover(first, last).orElseThrow()) {
-            try (EntryReader in = new EntryReader(
-                    new ObjectReader(log.name(), store.get(log.name().toString()), KeyRing.of(settings.keys())))) {
+            try (EntryReader in = new EntryReader(new ObjectReader(
+                    log.name(),
+                    store.get(log.name().toString()),
+                    settings.keys().internals()))) {
                 for (LogEntry entry = in.next(); entry != null; entry = in.next()) {
                     if (entry.index() == next) {
                         assertThat(new String(entry.payload(), StandardCharsets.UTF_8))
@@ -148,7 +150,8 @@ class GroupArchiverTest {
     private ArchiveManifest manifest() throws IOException {
         List<Stored> all = history().manifests();
         ArchiveName newest = all.get(all.size() - 1).name();
-        try (ObjectReader in = new ObjectReader(newest, store.get(newest.toString()), KeyRing.of(settings.keys()))) {
+        try (ObjectReader in = new ObjectReader(
+                newest, store.get(newest.toString()), settings.keys().internals())) {
             return ArchiveManifest.read(in);
         }
     }

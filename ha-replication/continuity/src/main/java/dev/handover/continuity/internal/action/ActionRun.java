@@ -6,7 +6,7 @@ import dev.handover.continuity.ActionReport.Outcome;
 import dev.handover.continuity.Trouble;
 import dev.handover.continuity.internal.incident.TroubleTracker;
 import dev.handover.continuity.internal.support.RecordText;
-import dev.handover.evidence.FlatJson;
+import dev.handover.evidence.internal.FlatJson;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

@@ -1,13 +1,13 @@
 package dev.handover.continuity.internal.action;
 
 import dev.handover.NodeId;
-import dev.handover.continuity.EvidenceScope;
 import dev.handover.continuity.internal.audit.DrillRecords;
+import dev.handover.continuity.internal.audit.EvidenceScope;
 import dev.handover.continuity.internal.audit.ScopeFields;
 import dev.handover.continuity.internal.drill.DrillStore;
 import dev.handover.coordination.RecordStore;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

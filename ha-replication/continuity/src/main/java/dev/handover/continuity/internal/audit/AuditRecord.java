@@ -1,6 +1,6 @@
 package dev.handover.continuity.internal.audit;
 
-import dev.handover.evidence.HashedRecord;
+import dev.handover.evidence.internal.HashedRecord;
 import java.time.DateTimeException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

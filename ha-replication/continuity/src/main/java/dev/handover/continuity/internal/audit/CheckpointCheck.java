@@ -1,9 +1,9 @@
 package dev.handover.continuity.internal.audit;
 
-import dev.handover.evidence.ChainCheck.Finding;
-import dev.handover.evidence.Checkpoint;
-import dev.handover.evidence.HashedRecord;
-import dev.handover.evidence.SignedCheckpoint;
+import dev.handover.evidence.internal.ChainCheck.Finding;
+import dev.handover.evidence.internal.Checkpoint;
+import dev.handover.evidence.internal.HashedRecord;
+import dev.handover.evidence.internal.SignedCheckpoint;
 import java.security.PublicKey;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,13 +2,13 @@ package dev.handover.continuity.internal.audit;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.continuity.DrillHost;
 import dev.handover.continuity.DrillKind;
 import dev.handover.continuity.DrillReport;
 import dev.handover.continuity.DrillReport.Outcome;
 import dev.handover.continuity.Failure;
 import dev.handover.continuity.internal.audit.Failover.Measured;
-import dev.handover.evidence.FlatJson;
+import dev.handover.continuity.internal.support.DrillHost;
+import dev.handover.evidence.internal.FlatJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,7 +1,7 @@
 package dev.handover.continuity.internal.audit;
 
-import dev.handover.evidence.HashedRecord;
-import dev.handover.logging.Loggers;
+import dev.handover.evidence.internal.HashedRecord;
+import dev.handover.logging.internal.Loggers;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

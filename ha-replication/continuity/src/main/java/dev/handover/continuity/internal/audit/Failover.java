@@ -3,7 +3,7 @@ package dev.handover.continuity.internal.audit;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.continuity.Failure;
-import dev.handover.evidence.FlatJson;
+import dev.handover.evidence.internal.FlatJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;

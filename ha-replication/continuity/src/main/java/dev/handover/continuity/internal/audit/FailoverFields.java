@@ -3,7 +3,6 @@ package dev.handover.continuity.internal.audit;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.ReplicaId;
-import dev.handover.continuity.EvidenceScope;
 import dev.handover.continuity.Failure;
 import dev.handover.continuity.internal.audit.Failover.Measured;
 import java.time.Duration;

@@ -1,7 +1,6 @@
 package dev.handover.continuity.internal.audit;
 
 import dev.handover.GroupId;
-import dev.handover.continuity.EvidenceScope;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.handover.continuity.internal.availability;
 
 import dev.handover.continuity.Availability;
-import dev.handover.evidence.FlatJson;
+import dev.handover.evidence.internal.FlatJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;

@@ -5,7 +5,7 @@ import dev.handover.Registration;
 import dev.handover.ReplicaClosedException;
 import dev.handover.ReplicaFaultedException;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.handover.continuity.internal.budget;
 import dev.handover.NodeId;
 import dev.handover.continuity.internal.support.RecordText;
 import dev.handover.continuity.internal.support.SharedRecord;
-import dev.handover.evidence.FlatJson;
+import dev.handover.evidence.internal.FlatJson;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.handover.continuity.internal.budget;
 
 import dev.handover.continuity.internal.budget.EventCounts.Sum;
-import dev.handover.evidence.FlatJson;
+import dev.handover.evidence.internal.FlatJson;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package dev.handover.continuity.internal.budget;
 
-import dev.handover.evidence.FlatJson;
+import dev.handover.evidence.internal.FlatJson;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.StringJoiner;

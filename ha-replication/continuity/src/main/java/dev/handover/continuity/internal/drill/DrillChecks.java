@@ -1,13 +1,13 @@
 package dev.handover.continuity.internal.drill;
 
 import dev.handover.GroupId;
-import dev.handover.continuity.DrillHost;
-import dev.handover.continuity.DrillHost.Situation;
 import dev.handover.continuity.DrillKind;
 import dev.handover.continuity.DrillOptions;
 import dev.handover.continuity.DrillPlan;
 import dev.handover.continuity.DrillStatus;
 import dev.handover.continuity.internal.audit.DrillScenario;
+import dev.handover.continuity.internal.support.DrillHost;
+import dev.handover.continuity.internal.support.DrillHost.Situation;
 import dev.handover.coordination.VoterStatus;
 import dev.handover.internal.Environment;
 import java.time.Duration;

@@ -1,20 +1,20 @@
 package dev.handover.continuity.internal.drill;
 
 import dev.handover.GroupId;
-import dev.handover.continuity.DrillHost;
 import dev.handover.continuity.DrillKind;
 import dev.handover.continuity.DrillReport;
 import dev.handover.continuity.DrillReport.Outcome;
-import dev.handover.continuity.EvidenceScope;
 import dev.handover.continuity.internal.audit.AuditRecord;
 import dev.handover.continuity.internal.audit.AuditTrail;
 import dev.handover.continuity.internal.audit.DrillRecords;
 import dev.handover.continuity.internal.audit.DrillScenario;
+import dev.handover.continuity.internal.audit.EvidenceScope;
 import dev.handover.continuity.internal.audit.Failover;
 import dev.handover.continuity.internal.audit.ScopeFields;
-import dev.handover.evidence.SignedCheckpoint;
+import dev.handover.continuity.internal.support.DrillHost;
+import dev.handover.evidence.internal.SignedCheckpoint;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

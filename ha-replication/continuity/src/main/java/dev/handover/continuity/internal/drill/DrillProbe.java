@@ -1,7 +1,7 @@
 package dev.handover.continuity.internal.drill;
 
 import dev.handover.GroupId;
-import dev.handover.continuity.DrillHost;
+import dev.handover.continuity.internal.support.DrillHost;
 import dev.handover.internal.Environment;
 import java.util.ArrayList;
 import java.util.Collections;

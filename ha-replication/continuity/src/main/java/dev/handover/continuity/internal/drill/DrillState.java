@@ -3,7 +3,7 @@ package dev.handover.continuity.internal.drill;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.continuity.DrillKind;
-import dev.handover.evidence.FlatJson;
+import dev.handover.evidence.internal.FlatJson;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.LinkedHashMap;

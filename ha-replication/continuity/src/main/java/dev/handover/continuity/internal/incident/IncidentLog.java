@@ -7,7 +7,7 @@ import dev.handover.continuity.Targets;
 import dev.handover.continuity.Trouble;
 import dev.handover.continuity.internal.support.RecordText;
 import dev.handover.continuity.internal.support.SharedRecord;
-import dev.handover.evidence.FlatJson;
+import dev.handover.evidence.internal.FlatJson;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

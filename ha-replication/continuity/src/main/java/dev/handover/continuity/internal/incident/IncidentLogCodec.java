@@ -3,7 +3,7 @@ package dev.handover.continuity.internal.incident;
 import dev.handover.NodeId;
 import dev.handover.continuity.Clue;
 import dev.handover.continuity.Trouble;
-import dev.handover.evidence.FlatJson;
+import dev.handover.evidence.internal.FlatJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;

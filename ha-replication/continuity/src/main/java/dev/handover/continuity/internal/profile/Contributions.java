@@ -5,7 +5,7 @@ import dev.handover.Expiring.Expiry;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.continuity.Risk;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

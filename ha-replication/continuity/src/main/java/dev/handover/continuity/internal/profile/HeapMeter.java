@@ -1,7 +1,7 @@
 package dev.handover.continuity.internal.profile;
 
 import dev.handover.continuity.internal.risk.HeapUse;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;

@@ -5,7 +5,7 @@ import dev.handover.continuity.internal.clock.ClockComparison;
 import dev.handover.continuity.internal.risk.ClusterFacts;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;

@@ -1,8 +1,8 @@
 package dev.handover.continuity.internal.profile;
 
-import dev.handover.continuity.ProfileHost;
 import dev.handover.continuity.internal.risk.HeapUse;
 import dev.handover.continuity.internal.risk.Machine;
+import dev.handover.continuity.internal.support.ProfileHost;
 import dev.handover.coordination.MemberAttributes;
 import dev.handover.internal.Environment;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.continuity.Profile;
 import dev.handover.continuity.Risk;
-import dev.handover.evidence.FlatJson;
+import dev.handover.evidence.internal.FlatJson;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,7 +2,6 @@ package dev.handover.continuity.internal.profile;
 
 import dev.handover.GroupId;
 import dev.handover.continuity.Profile;
-import dev.handover.continuity.ProfileHost;
 import dev.handover.continuity.Risk;
 import dev.handover.continuity.internal.audit.ScopeFields;
 import dev.handover.continuity.internal.risk.DiskTrend;
@@ -14,8 +13,9 @@ import dev.handover.continuity.internal.risk.Machine;
 import dev.handover.continuity.internal.risk.ProofRisks;
 import dev.handover.continuity.internal.risk.RiskRules;
 import dev.handover.continuity.internal.risk.SiteRisks;
+import dev.handover.continuity.internal.support.ProfileHost;
 import dev.handover.coordination.MemberAttributes;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;

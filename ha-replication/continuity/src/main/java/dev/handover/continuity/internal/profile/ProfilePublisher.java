@@ -2,13 +2,13 @@ package dev.handover.continuity.internal.profile;
 
 import dev.handover.NodeId;
 import dev.handover.continuity.Profile;
-import dev.handover.continuity.ProfileHost;
 import dev.handover.continuity.internal.risk.ClusterFacts;
 import dev.handover.continuity.internal.risk.VersionRisks;
 import dev.handover.continuity.internal.support.CoalescingTimer;
+import dev.handover.continuity.internal.support.ProfileHost;
 import dev.handover.coordination.RecordStore;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

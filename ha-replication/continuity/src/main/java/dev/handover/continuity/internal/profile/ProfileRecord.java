@@ -6,7 +6,7 @@ import dev.handover.continuity.internal.risk.ClusterFacts;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.handover.continuity.internal.risk;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.continuity.ProfileHost;
 import dev.handover.continuity.Risk;
+import dev.handover.continuity.internal.support.ProfileHost;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

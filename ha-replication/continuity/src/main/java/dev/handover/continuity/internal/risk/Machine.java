@@ -1,8 +1,8 @@
 package dev.handover.continuity.internal.risk;
 
-import dev.handover.continuity.EvidenceScope;
+import dev.handover.continuity.internal.audit.EvidenceScope;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;

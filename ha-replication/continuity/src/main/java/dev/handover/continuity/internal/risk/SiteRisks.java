@@ -1,8 +1,8 @@
 package dev.handover.continuity.internal.risk;
 
 import dev.handover.GroupId;
-import dev.handover.continuity.ProfileHost;
 import dev.handover.continuity.Risk;
+import dev.handover.continuity.internal.support.ProfileHost;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

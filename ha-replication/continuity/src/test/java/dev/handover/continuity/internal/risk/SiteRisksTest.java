@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.continuity.ProfileHost;
 import dev.handover.continuity.Risk;
+import dev.handover.continuity.internal.support.ProfileHost;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.SortedMap;

@@ -2,7 +2,7 @@ package dev.handover.replication.database.internal;
 
 import dev.handover.coordination.Reachability;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 

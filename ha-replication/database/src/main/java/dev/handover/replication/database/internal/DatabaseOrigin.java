@@ -1,8 +1,8 @@
 package dev.handover.replication.database.internal;
 
-import dev.handover.logging.Loggers;
-import dev.handover.replication.register.Register;
-import dev.handover.replication.register.RegisterChange.Decision;
+import dev.handover.logging.internal.Loggers;
+import dev.handover.replication.register.internal.Register;
+import dev.handover.replication.register.internal.RegisterChange.Decision;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -2,8 +2,8 @@ package dev.handover.replication.database.internal;
 
 import dev.handover.coordination.StoreRefusedException;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
-import dev.handover.replication.register.Register;
+import dev.handover.logging.internal.Loggers;
+import dev.handover.replication.register.internal.Register;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package dev.handover.replication.database.internal;
 
 import dev.handover.internal.H2Tables;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;

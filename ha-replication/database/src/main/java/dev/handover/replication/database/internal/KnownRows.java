@@ -1,6 +1,6 @@
 package dev.handover.replication.database.internal;
 
-import dev.handover.replication.register.GroupRecord;
+import dev.handover.replication.register.internal.GroupRecord;
 import dev.handover.replication.register.internal.RegisterRecords;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.handover.replication.database.internal;
 
 import dev.handover.NodeId;
 import dev.handover.coordination.Member;
-import dev.handover.replication.register.MemberCodec;
+import dev.handover.replication.register.internal.MemberCodec;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.UUID;

@@ -1,10 +1,10 @@
 package dev.handover.replication.database.internal;
 
 import dev.handover.internal.Environment;
-import dev.handover.replication.register.Register;
-import dev.handover.replication.register.RegisterChange;
-import dev.handover.replication.register.RegisterChange.Decision;
 import dev.handover.replication.register.internal.InDoubtException;
+import dev.handover.replication.register.internal.Register;
+import dev.handover.replication.register.internal.RegisterChange;
+import dev.handover.replication.register.internal.RegisterChange.Decision;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

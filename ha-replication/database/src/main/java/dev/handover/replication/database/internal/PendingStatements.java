@@ -1,8 +1,8 @@
 package dev.handover.replication.database.internal;
 
 import dev.handover.internal.Environment;
-import dev.handover.replication.register.Register;
 import dev.handover.replication.register.internal.InDoubtException;
+import dev.handover.replication.register.internal.Register;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.handover.replication.database.internal;
 
-import dev.handover.replication.register.GroupRecord;
-import dev.handover.replication.register.Register;
+import dev.handover.replication.register.internal.GroupRecord;
+import dev.handover.replication.register.internal.Register;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package dev.handover.replication.database.internal;
 
-import dev.handover.replication.register.Ballot;
-import dev.handover.replication.register.Register;
+import dev.handover.replication.register.internal.Ballot;
+import dev.handover.replication.register.internal.Register;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,9 +1,9 @@
 package dev.handover.replication.database.internal;
 
 import dev.handover.coordination.Reachability;
-import dev.handover.logging.Loggers;
-import dev.handover.replication.register.Register;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.register.internal.PolledRegisters;
+import dev.handover.replication.register.internal.Register;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

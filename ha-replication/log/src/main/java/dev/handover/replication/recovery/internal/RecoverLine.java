@@ -1,7 +1,7 @@
 package dev.handover.replication.recovery.internal;
 
 import dev.handover.NodeId;
-import dev.handover.replication.protocol.RebuildAdvice;
+import dev.handover.replication.protocol.internal.RebuildAdvice;
 import java.nio.file.Path;
 
 /** Completes the advice to run {@code ha-admin recover} in a message whose author did not know the arguments. */

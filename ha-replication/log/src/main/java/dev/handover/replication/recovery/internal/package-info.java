@@ -1,4 +1,7 @@
-/** Internal: how the recovery tools reach the network. No release promises this package. */
+/**
+ * Internal: last resorts for a group, such as forced recovery after the loss of all in-sync replicas. No release
+ * promises this package.
+ */
 @NullMarked
 package dev.handover.replication.recovery.internal;
 

@@ -2,7 +2,6 @@ package dev.handover.replication.register.internal;
 
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
-import dev.handover.replication.register.Register;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -2,7 +2,6 @@ package dev.handover.replication.register.internal;
 
 import dev.handover.GroupId;
 import dev.handover.coordination.ConfigurationStore;
-import dev.handover.replication.register.GroupRecord;
 import java.util.concurrent.CompletableFuture;
 
 /** Finds out for operators' tools whether the nodes of a group have data directories. */

@@ -1,8 +1,6 @@
 package dev.handover.replication.register.internal;
 
 import dev.handover.Registration;
-import dev.handover.replication.register.Register;
-import dev.handover.replication.register.RegisterChange;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 

@@ -11,7 +11,6 @@ import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.StoreRefusedException;
 import dev.handover.coordination.VersionedConfiguration;
-import dev.handover.replication.register.GroupRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

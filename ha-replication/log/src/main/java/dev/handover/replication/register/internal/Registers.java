@@ -2,8 +2,6 @@ package dev.handover.replication.register.internal;
 
 import dev.handover.Registration;
 import dev.handover.internal.Environment;
-import dev.handover.replication.register.Register;
-import dev.handover.replication.register.RegisterChange;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package dev.handover.archive.internal.cluster;
 
 import dev.handover.internal.Environment;
-import dev.handover.io.IoErrors;
+import dev.handover.io.internal.IoErrors;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -4,22 +4,22 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.ArchiveVerification;
-import dev.handover.archive.ArchiveVerification.Finding;
-import dev.handover.archive.ArchiveVerification.Problem;
-import dev.handover.archive.ArchiveVerification.Report;
-import dev.handover.archive.DamagedObjectException;
 import dev.handover.archive.internal.database.ReplacedStates;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveName;
+import dev.handover.archive.internal.format.DamagedObjectException;
 import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.archive.internal.format.ObjectWriter;
+import dev.handover.archive.internal.reader.ArchiveVerification;
+import dev.handover.archive.internal.reader.ArchiveVerification.Finding;
+import dev.handover.archive.internal.reader.ArchiveVerification.Problem;
+import dev.handover.archive.internal.reader.ArchiveVerification.Report;
 import dev.handover.internal.Environment;
-import dev.handover.replication.protocol.FeatureLevels;
-import dev.handover.replication.protocol.SnapshotPosition;
-import dev.handover.replication.storage.SnapshotInfo;
+import dev.handover.replication.protocol.internal.FeatureLevels;
+import dev.handover.replication.protocol.internal.SnapshotPosition;
+import dev.handover.replication.storage.internal.SnapshotInfo;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -66,7 +66,7 @@ public final class ClusterFolder {
     /** @param archive is not closed by this class */
     public ClusterFolder(ArchiveStore archive, ArchiveKeys keys) {
         folder = new ReplacedStates(archive, "cluster");
-        this.keys = KeyRing.of(keys);
+        this.keys = keys.internals();
     }
 
     /** Notes that a history of a group belongs to a cluster. */

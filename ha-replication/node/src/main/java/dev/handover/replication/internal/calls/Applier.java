@@ -2,7 +2,7 @@ package dev.handover.replication.internal.calls;
 
 import dev.handover.OverloadedException;
 import dev.handover.internal.Mutex;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.threads.Answer;
 import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.SpareThreads;

@@ -3,7 +3,7 @@ package dev.handover.replication.internal.calls;
 import dev.handover.event.EventBus;
 import dev.handover.internal.Environment;
 import dev.handover.internal.ManagedThread;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

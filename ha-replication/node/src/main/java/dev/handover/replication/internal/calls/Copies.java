@@ -1,6 +1,6 @@
 package dev.handover.replication.internal.calls;
 
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,8 @@
 package dev.handover.replication.internal.calls;
 
 import dev.handover.replication.Outbox;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.Proposed;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.Proposed;
 import java.nio.ByteBuffer;
 
 /**

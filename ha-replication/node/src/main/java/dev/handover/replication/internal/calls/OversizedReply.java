@@ -1,7 +1,7 @@
 package dev.handover.replication.internal.calls;
 
 import dev.handover.ResultTooLargeException;
-import dev.handover.replication.protocol.Message.Reply;
+import dev.handover.replication.protocol.internal.Message.Reply;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package dev.handover.replication.internal.calls;
 
-import dev.handover.replication.protocol.PayloadMemory;
+import dev.handover.replication.protocol.internal.PayloadMemory;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package dev.handover.replication.internal.calls;
 
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.PayloadMemory;
-import dev.handover.replication.protocol.Proposed;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.PayloadMemory;
+import dev.handover.replication.protocol.internal.Proposed;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

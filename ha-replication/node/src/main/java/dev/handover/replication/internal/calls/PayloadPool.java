@@ -1,6 +1,6 @@
 package dev.handover.replication.internal.calls;
 
-import dev.handover.replication.protocol.PayloadMemory;
+import dev.handover.replication.protocol.internal.PayloadMemory;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;

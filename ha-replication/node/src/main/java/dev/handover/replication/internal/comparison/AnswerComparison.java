@@ -8,7 +8,7 @@ import dev.handover.replication.internal.comparison.ComparisonMessage.Ruling;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.values.SnapshotRequest;
 import dev.handover.replication.internal.values.Standing;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Message;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;

@@ -1,10 +1,10 @@
 package dev.handover.replication.internal.comparison;
 
 import dev.handover.NodeId;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.comparison.Checkpoints.Checkpoint;
 import dev.handover.replication.internal.context.WantedVersions;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Message;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

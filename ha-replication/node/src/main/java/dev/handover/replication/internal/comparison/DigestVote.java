@@ -4,7 +4,7 @@ import dev.handover.event.HaEvent.Difference;
 import dev.handover.replication.internal.comparison.Checkpoints.Mismatch;
 import dev.handover.replication.internal.comparison.Parties.Party;
 import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.protocol.RebuildAdvice;
+import dev.handover.replication.protocol.internal.RebuildAdvice;
 import java.util.List;
 
 /**

@@ -1,8 +1,8 @@
 package dev.handover.replication.internal.comparison;
 
 import dev.handover.NodeId;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.Proposal;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.Proposal;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -2,8 +2,8 @@ package dev.handover.replication.internal.comparison;
 
 import dev.handover.NodeId;
 import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.protocol.Event;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.Event;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 

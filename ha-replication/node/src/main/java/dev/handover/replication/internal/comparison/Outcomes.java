@@ -2,10 +2,10 @@ package dev.handover.replication.internal.comparison;
 
 import dev.handover.ReplicaFaultedException;
 import dev.handover.event.HaEvent;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.protocol.Event;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.Event;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;

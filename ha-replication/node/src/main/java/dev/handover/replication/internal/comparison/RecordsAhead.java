@@ -1,6 +1,6 @@
 package dev.handover.replication.internal.comparison;
 
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

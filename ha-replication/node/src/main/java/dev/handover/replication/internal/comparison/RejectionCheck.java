@@ -1,7 +1,7 @@
 package dev.handover.replication.internal.comparison;
 
 import dev.handover.event.HaEvent.Difference;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.comparison.Checkpoints.Mismatch;
 import dev.handover.replication.internal.comparison.ComparisonMessage.Report;
 import dev.handover.replication.internal.comparison.Parties.Party;

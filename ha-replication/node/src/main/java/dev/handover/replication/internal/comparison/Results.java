@@ -1,10 +1,10 @@
 package dev.handover.replication.internal.comparison;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.Outbox;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.util.BitSet;
 import java.util.Objects;
 import java.util.OptionalLong;

@@ -2,7 +2,7 @@ package dev.handover.replication.internal.context;
 
 import dev.handover.GroupId;
 import dev.handover.replication.StateMachine;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import org.jspecify.annotations.Nullable;
 
 /** Lets the test kit compare the replicas after each command. */

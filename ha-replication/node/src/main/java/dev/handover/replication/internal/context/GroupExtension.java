@@ -2,9 +2,9 @@ package dev.handover.replication.internal.context;
 
 import dev.handover.Configuration;
 import dev.handover.NodeId;
-import dev.handover.replication.protocol.Effect;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Effect;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.Message;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.handover.replication.internal.context;
 
 import dev.handover.NodeId;
 import dev.handover.replication.SnapshotStatus;
-import dev.handover.replication.storage.SnapshotInfo;
+import dev.handover.replication.storage.internal.SnapshotInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.handover.replication.internal.disk;
 
-import dev.handover.replication.storage.LogStore;
+import dev.handover.replication.storage.internal.LogStore;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

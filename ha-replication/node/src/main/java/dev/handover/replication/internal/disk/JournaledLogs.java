@@ -1,9 +1,9 @@
 package dev.handover.replication.internal.disk;
 
 import dev.handover.internal.Environment;
-import dev.handover.io.IoErrors;
-import dev.handover.logging.Loggers;
-import dev.handover.replication.storage.Journal;
+import dev.handover.io.internal.IoErrors;
+import dev.handover.logging.internal.Loggers;
+import dev.handover.replication.storage.internal.Journal;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package dev.handover.replication.internal.disk;
 
 import dev.handover.ReplicaId;
 import dev.handover.replication.internal.values.Standing;
-import dev.handover.replication.protocol.Event;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.storage.Journal;
-import dev.handover.replication.storage.JournalPart;
-import dev.handover.replication.storage.LogStore;
+import dev.handover.replication.protocol.internal.Event;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.storage.internal.Journal;
+import dev.handover.replication.storage.internal.JournalPart;
+import dev.handover.replication.storage.internal.LogStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,10 +2,10 @@ package dev.handover.replication.internal.disk;
 
 import dev.handover.internal.Environment;
 import dev.handover.internal.ManagedThread;
-import dev.handover.io.IoErrors;
-import dev.handover.logging.Loggers;
-import dev.handover.replication.storage.Journal;
-import dev.handover.replication.storage.Journals;
+import dev.handover.io.internal.IoErrors;
+import dev.handover.logging.internal.Loggers;
+import dev.handover.replication.storage.internal.Journal;
+import dev.handover.replication.storage.internal.Journals;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;

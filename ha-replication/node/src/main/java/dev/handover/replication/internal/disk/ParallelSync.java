@@ -1,7 +1,7 @@
 package dev.handover.replication.internal.disk;
 
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;

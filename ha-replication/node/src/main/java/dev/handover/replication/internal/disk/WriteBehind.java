@@ -1,7 +1,7 @@
 package dev.handover.replication.internal.disk;
 
-import dev.handover.replication.protocol.Effect;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.Effect;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.util.List;
 
 /**

@@ -2,7 +2,7 @@ package dev.handover.replication.internal.disposable;
 
 import dev.handover.GroupId;
 import dev.handover.archive.ArchiveSettings;
-import dev.handover.archive.ArchivedState;
+import dev.handover.archive.internal.reader.ArchivedState;
 import dev.handover.replication.register.internal.DisposableGroup;
 import java.io.IOException;
 import java.util.UUID;

@@ -1,8 +1,8 @@
 package dev.handover.replication.internal.disposable;
 
 import dev.handover.internal.Environment;
-import dev.handover.io.IoErrors;
-import dev.handover.logging.Loggers;
+import dev.handover.io.internal.IoErrors;
+import dev.handover.logging.internal.Loggers;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.FileVisitResult;

@@ -1,10 +1,10 @@
 package dev.handover.replication.internal.disposable;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.register.GroupRecord;
-import dev.handover.replication.register.RegisterChange;
+import dev.handover.replication.register.internal.GroupRecord;
 import dev.handover.replication.register.internal.PolledRegisters;
+import dev.handover.replication.register.internal.RegisterChange;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.Member;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.disposable.NoticeWaits.Wait;
 import dev.handover.replication.internal.disposable.Restarter.Begins;
 import dev.handover.replication.internal.replica.Replica;

@@ -2,7 +2,7 @@ package dev.handover.replication.internal.disposable;
 
 import dev.handover.NodeId;
 import dev.handover.coordination.Member;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.internal.replica.Replica;
 import java.util.HashSet;

@@ -3,7 +3,7 @@ package dev.handover.replication.internal.disposable;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.register.internal.PolledRegisters;
 import dev.handover.replication.register.internal.RestartRules.State;
 import java.util.HashSet;

@@ -2,9 +2,9 @@ package dev.handover.replication.internal.disposable;
 
 import dev.handover.NodeId;
 import dev.handover.internal.Environment;
-import dev.handover.io.IoErrors;
-import dev.handover.io.ProcessLock;
-import dev.handover.logging.Loggers;
+import dev.handover.io.internal.IoErrors;
+import dev.handover.io.internal.ProcessLock;
+import dev.handover.logging.internal.Loggers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;

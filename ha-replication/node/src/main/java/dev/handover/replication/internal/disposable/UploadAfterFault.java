@@ -1,7 +1,7 @@
 package dev.handover.replication.internal.disposable;
 
 import dev.handover.Configuration;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.extensions.ArchiveExtension;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.register.internal.RestartRules;

@@ -1,7 +1,7 @@
 package dev.handover.replication.internal.disposable;
 
-import dev.handover.replication.register.RegisterChange;
-import dev.handover.replication.register.RegisterChange.Decision;
+import dev.handover.replication.register.internal.RegisterChange;
+import dev.handover.replication.register.internal.RegisterChange.Decision;
 import dev.handover.replication.register.internal.RegisterRecords;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;

@@ -4,7 +4,7 @@ import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.internal.upload.UploadProgress;
 import dev.handover.replication.internal.context.GroupExtension.Intake;
 import dev.handover.replication.internal.replica.Replica;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

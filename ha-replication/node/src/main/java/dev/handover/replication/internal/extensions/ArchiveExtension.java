@@ -5,8 +5,8 @@ import dev.handover.GroupId;
 import dev.handover.Registration;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStatus;
-import dev.handover.archive.Archiver;
-import dev.handover.archive.NewestEntries;
+import dev.handover.archive.internal.Archiver;
+import dev.handover.archive.internal.source.EntryBuffer;
 import dev.handover.archive.internal.upload.UploadProgress;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.database.internal.DatabaseRegisters;
@@ -15,7 +15,7 @@ import dev.handover.replication.internal.node.NodeExtension;
 import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.internal.node.SharedResources;
 import dev.handover.replication.internal.replica.Replica;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import dev.handover.replication.register.internal.PolledRegisters;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -124,7 +124,7 @@ public final class ArchiveExtension implements NodeExtension {
         if (replica.guarantees().isElection()) {
             return GroupExtension.NONE;
         }
-        NewestEntries newest = new NewestEntries();
+        EntryBuffer newest = new EntryBuffer();
         archiver.add(new ArchivedReplica(
                 replica,
                 replica.appliedState(),
@@ -161,7 +161,7 @@ public final class ArchiveExtension implements NodeExtension {
             @Nullable ClusterArchiver records,
             Map<GroupId, UploadProgress> progress,
             GroupId group,
-            NewestEntries newest)
+            EntryBuffer newest)
             implements GroupExtension, GroupExtension.Backup {
         @Override
         public void committed(List<LogEntry> entries) {

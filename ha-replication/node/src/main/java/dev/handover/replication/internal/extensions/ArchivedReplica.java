@@ -4,8 +4,8 @@ import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
-import dev.handover.archive.ArchiveSource;
-import dev.handover.archive.NewestEntries;
+import dev.handover.archive.internal.source.ArchiveSource;
+import dev.handover.archive.internal.source.EntryBuffer;
 import dev.handover.archive.internal.upload.UploadProgress;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;
@@ -14,12 +14,12 @@ import dev.handover.replication.internal.replica.CommittedEntries;
 import dev.handover.replication.internal.settings.OtherSite;
 import dev.handover.replication.internal.state.GroupApplier;
 import dev.handover.replication.internal.values.Standing;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.register.GroupRecord;
-import dev.handover.replication.register.RegisterChange;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.register.internal.GroupRecord;
 import dev.handover.replication.register.internal.PolledRegisters;
+import dev.handover.replication.register.internal.RegisterChange;
 import dev.handover.replication.register.internal.RestartRules;
-import dev.handover.replication.storage.SnapshotStore;
+import dev.handover.replication.storage.internal.SnapshotStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
@@ -34,7 +34,7 @@ final class ArchivedReplica implements ArchiveSource, UploadProgress.Receiver {
     private final ReplicaContext replica;
     private final GroupApplier state;
     private final ConfigurationStore configurations;
-    private final NewestEntries newest;
+    private final EntryBuffer newest;
     private final LongSupplier commitIndex;
     private final LongSupplier lastIndex;
     private final UploadProgress.Receiver receiver;
@@ -44,7 +44,7 @@ final class ArchivedReplica implements ArchiveSource, UploadProgress.Receiver {
             ReplicaContext replica,
             GroupApplier state,
             ConfigurationStore configurations,
-            NewestEntries newest,
+            EntryBuffer newest,
             LongSupplier commitIndex,
             LongSupplier lastIndex,
             UploadProgress.Receiver receiver) {
@@ -95,7 +95,7 @@ final class ArchivedReplica implements ArchiveSource, UploadProgress.Receiver {
     }
 
     @Override
-    public NewestEntries newest() {
+    public EntryBuffer newest() {
         return newest;
     }
 

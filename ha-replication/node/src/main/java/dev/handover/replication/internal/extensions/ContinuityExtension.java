@@ -5,8 +5,8 @@ import dev.handover.NodeId;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.DrillOptions;
 import dev.handover.continuity.EvidenceKey;
-import dev.handover.continuity.EvidenceScope;
-import dev.handover.continuity.FailoverRecorder;
+import dev.handover.continuity.internal.Recorder;
+import dev.handover.continuity.internal.audit.EvidenceScope;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.database.DatabaseStore;
@@ -17,8 +17,8 @@ import dev.handover.replication.internal.node.NodeExtension;
 import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.settings.NodeOptions;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.Message;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class ContinuityExtension implements NodeExtension {
     private final NodeRuntime node;
     private final Path directory;
-    private final FailoverRecorder recorder;
+    private final Recorder recorder;
     private final RecordSweeper sweeper;
     private volatile @Nullable String settingsDigest;
 
@@ -45,7 +45,7 @@ public final class ContinuityExtension implements NodeExtension {
         this.node = node;
         this.directory = directory;
         NodeOptions options = node.options();
-        recorder = new FailoverRecorder(node.self(), options.continuityTargets(), directory);
+        recorder = Continuity.recorder(node.self(), options.continuityTargets(), directory);
         recorder.describe(new EvidenceScope(
                 options.cluster(), this::settingsDigest, this::releaseOf, key, options.continuityTargets()));
         if (options.isDisposable()) {
@@ -143,7 +143,7 @@ public final class ContinuityExtension implements NodeExtension {
         sweeper.close();
     }
 
-    private record OfGroup(FailoverRecorder recorder, GroupId group) implements GroupExtension {
+    private record OfGroup(Recorder recorder, GroupId group) implements GroupExtension {
         @Override
         public void starts(List<NodeId> connected) {
             recorder.connected(connected);

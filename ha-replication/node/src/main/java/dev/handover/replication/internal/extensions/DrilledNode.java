@@ -3,7 +3,7 @@ package dev.handover.replication.internal.extensions;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.TransferRefusedException;
-import dev.handover.continuity.DrillHost;
+import dev.handover.continuity.internal.support.DrillHost;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.MemberAttributes;
 import dev.handover.coordination.VoterStatus;

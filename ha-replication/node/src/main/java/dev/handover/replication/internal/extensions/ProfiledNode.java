@@ -5,7 +5,7 @@ import dev.handover.Expiring;
 import dev.handover.GroupId;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStatus;
-import dev.handover.continuity.ProfileHost;
+import dev.handover.continuity.internal.support.ProfileHost;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.replication.GroupStatus;

@@ -3,7 +3,7 @@ package dev.handover.replication.internal.extensions;
 import dev.handover.Registration;
 import dev.handover.continuity.internal.profile.NodeRecords;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.node.NodeRuntime;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -1,9 +1,9 @@
 package dev.handover.replication.internal.history;
 
 import dev.handover.Configuration;
-import dev.handover.replication.protocol.RecoveredReplica;
-import dev.handover.replication.site.Report;
-import dev.handover.replication.site.Turns;
+import dev.handover.replication.protocol.internal.RecoveredReplica;
+import dev.handover.replication.site.internal.Report;
+import dev.handover.replication.site.internal.Turns;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

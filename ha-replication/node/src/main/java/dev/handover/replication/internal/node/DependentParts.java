@@ -1,7 +1,7 @@
 package dev.handover.replication.internal.node;
 
 import dev.handover.Registration;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.Deque;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

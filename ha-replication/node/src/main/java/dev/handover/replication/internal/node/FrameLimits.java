@@ -3,7 +3,7 @@ package dev.handover.replication.internal.node;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.replication.internal.settings.NodeOptions;
 import dev.handover.replication.transport.Transport;
-import dev.handover.replication.voters.VoterStore;
+import dev.handover.replication.voters.internal.VoterStore;
 
 /** Relates the sizes of messages to the largest frame of a transport. */
 final class FrameLimits {

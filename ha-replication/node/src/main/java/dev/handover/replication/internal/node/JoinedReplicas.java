@@ -5,7 +5,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.replica.ReplicaDriver;
-import dev.handover.replication.recovery.CommittedPosition;
+import dev.handover.replication.recovery.internal.CommittedPosition;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

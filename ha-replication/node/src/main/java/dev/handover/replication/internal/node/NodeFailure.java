@@ -2,7 +2,7 @@ package dev.handover.replication.internal.node;
 
 import dev.handover.NodeId;
 import dev.handover.ReplicaFaultedException;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.calls.Applier;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.threads.FatalErrorReport;

@@ -4,7 +4,6 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.internal.Environment;
-import dev.handover.replication.HaNode;
 import dev.handover.replication.internal.colours.ColourClaims;
 import dev.handover.replication.internal.context.WantedVersions;
 import dev.handover.replication.internal.questions.OpsChannel;
@@ -13,32 +12,19 @@ import dev.handover.replication.internal.runs.JobPort;
 import dev.handover.replication.internal.runs.NodeRuns;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Gives jobs and the other modules of Handover what they need of a node beyond its public API. Any thread. */
 public final class NodeInternals {
-    /** Gives parts that have no reference to the node access to {@link NodeInternals#closeWithNode}. */
-    public interface PartOwner {
-        Registration closeWithNode(AutoCloseable part);
-    }
-
-    private static volatile @Nullable Function<HaNode, NodeRuntime> access;
-
     private final NodeRuntime runtime;
 
-    private NodeInternals(NodeRuntime runtime) {
+    public NodeInternals(NodeRuntime runtime) {
         this.runtime = runtime;
     }
 
-    /** Called by {@link HaNode} when that class is initialized, and therefore before a node exists. */
-    public static void install(Function<HaNode, NodeRuntime> function) {
-        access = function;
-    }
-
-    public static NodeInternals of(HaNode node) {
-        return new NodeInternals(Objects.requireNonNull(access, "access").apply(node));
+    /** Returns the whole node, for tests. */
+    public NodeRuntime runtime() {
+        return runtime;
     }
 
     /** Returns the clocks and threads of the node. For one of its logs, use {@link Environment#ofHolder}. */

@@ -10,7 +10,7 @@ import dev.handover.replication.internal.settings.NodeOptions;
 import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.SnapshotThread;
 import dev.handover.replication.internal.threads.Worker;
-import dev.handover.replication.storage.Journals;
+import dev.handover.replication.storage.internal.Journals;
 import dev.handover.replication.transport.Transport;
 import java.time.Duration;
 import java.util.List;

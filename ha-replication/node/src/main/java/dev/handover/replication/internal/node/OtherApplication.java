@@ -5,7 +5,7 @@ import dev.handover.Registration;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.internal.Environment;
-import dev.handover.replication.protocol.FeatureLevels;
+import dev.handover.replication.protocol.internal.FeatureLevels;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

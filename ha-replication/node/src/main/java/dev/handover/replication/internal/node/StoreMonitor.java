@@ -5,7 +5,7 @@ import dev.handover.Registration;
 import dev.handover.coordination.Reachability;
 import dev.handover.coordination.StoreRefusedException;
 import dev.handover.event.HaEvent;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.StoreStatus;
 import dev.handover.replication.database.internal.DatabaseRegisters;
 import dev.handover.replication.internal.replica.Replica;

@@ -4,7 +4,7 @@ import dev.handover.GroupId;
 import dev.handover.Registration;
 import dev.handover.internal.Environment;
 import dev.handover.internal.ManagedThread;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.Outbox.Message;
 import dev.handover.replication.Outbox.Sender;
 import dev.handover.replication.internal.calls.Copies;
@@ -87,7 +87,7 @@ public final class OutboxDelivery {
         this.state = state;
     }
 
-    OutboxState state() {
+    public OutboxState state() {
         return state;
     }
 

@@ -6,7 +6,7 @@ import dev.handover.replication.Outbox;
 import dev.handover.replication.Outbox.Backlog;
 import dev.handover.replication.Outbox.Message;
 import dev.handover.replication.internal.calls.Copies;
-import dev.handover.replication.site.Turns;
+import dev.handover.replication.site.internal.Turns;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

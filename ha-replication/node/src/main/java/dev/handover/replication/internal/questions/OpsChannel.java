@@ -5,7 +5,7 @@ import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.ReplicaId;
 import dev.handover.internal.Environment;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Message;
 import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Transport;
 import java.io.IOException;

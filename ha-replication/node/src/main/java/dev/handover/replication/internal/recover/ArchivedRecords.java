@@ -11,7 +11,7 @@ import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.database.internal.DatabaseIdentity;
 import dev.handover.replication.database.internal.DatabaseOrigin;
 import dev.handover.replication.database.internal.DatabaseRegisters;
-import dev.handover.replication.recovery.SkippedEntries;
+import dev.handover.replication.recovery.internal.SkippedEntries;
 import dev.handover.replication.recovery.internal.Succession;
 import java.io.IOException;
 import java.time.Instant;

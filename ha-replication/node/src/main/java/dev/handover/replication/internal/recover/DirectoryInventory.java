@@ -2,7 +2,7 @@ package dev.handover.replication.internal.recover;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.replication.register.VoterState;
+import dev.handover.replication.register.internal.VoterState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

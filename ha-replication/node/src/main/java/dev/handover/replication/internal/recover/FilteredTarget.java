@@ -1,8 +1,8 @@
 package dev.handover.replication.internal.recover;
 
-import dev.handover.archive.ArchivedState;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.storage.SnapshotInfo;
+import dev.handover.archive.internal.reader.ArchivedState;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.storage.internal.SnapshotInfo;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

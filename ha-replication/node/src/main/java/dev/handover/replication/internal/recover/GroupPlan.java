@@ -1,8 +1,8 @@
 package dev.handover.replication.internal.recover;
 
 import dev.handover.GroupId;
-import dev.handover.archive.RestoreLoss;
-import dev.handover.replication.recovery.CommittedPosition;
+import dev.handover.archive.internal.reader.RestoreLoss;
+import dev.handover.replication.recovery.internal.CommittedPosition;
 import dev.handover.replication.recovery.internal.Succession;
 import java.time.Instant;
 import java.util.ArrayList;

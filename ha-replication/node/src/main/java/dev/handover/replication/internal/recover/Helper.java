@@ -2,7 +2,7 @@ package dev.handover.replication.internal.recover;
 
 import dev.handover.NodeId;
 import dev.handover.internal.Environment;
-import dev.handover.io.IoErrors;
+import dev.handover.io.internal.IoErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

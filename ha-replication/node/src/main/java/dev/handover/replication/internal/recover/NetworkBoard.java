@@ -1,12 +1,12 @@
 package dev.handover.replication.internal.recover;
 
 import dev.handover.NodeId;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Message;
 import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Hello;
 import dev.handover.replication.transport.Transport;
 import dev.handover.replication.transport.TransportListener;
-import dev.handover.replication.voters.TransportLink;
+import dev.handover.replication.voters.internal.TransportLink;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

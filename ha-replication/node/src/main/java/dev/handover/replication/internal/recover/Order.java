@@ -2,7 +2,7 @@ package dev.handover.replication.internal.recover;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.replication.register.VoterRecord;
+import dev.handover.replication.register.internal.VoterRecord;
 import java.util.List;
 import java.util.UUID;
 

@@ -2,10 +2,10 @@ package dev.handover.replication.internal.recover;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.replication.admin.AdminClient;
 import dev.handover.replication.admin.AdminRefusedException;
-import dev.handover.replication.protocol.Message.AdminVerb;
-import dev.handover.replication.site.Turns;
+import dev.handover.replication.admin.internal.AdminClient;
+import dev.handover.replication.protocol.internal.Message.AdminVerb;
+import dev.handover.replication.site.internal.Turns;
 import dev.handover.replication.transport.Transport;
 import java.io.Closeable;
 import java.io.IOException;

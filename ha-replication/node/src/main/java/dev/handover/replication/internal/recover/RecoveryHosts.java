@@ -2,7 +2,7 @@ package dev.handover.replication.internal.recover;
 
 import dev.handover.NodeId;
 import dev.handover.internal.Environment;
-import dev.handover.replication.register.VoterRecord;
+import dev.handover.replication.register.internal.VoterRecord;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;

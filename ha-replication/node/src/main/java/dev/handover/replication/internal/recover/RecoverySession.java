@@ -2,11 +2,11 @@ package dev.handover.replication.internal.recover;
 
 import dev.handover.NodeId;
 import dev.handover.internal.Environment;
-import dev.handover.io.IoErrors;
+import dev.handover.io.internal.IoErrors;
 import dev.handover.replication.recovery.RecoveryRefusedException;
 import dev.handover.replication.recovery.internal.Succession;
-import dev.handover.replication.register.VoterList;
-import dev.handover.replication.voters.Voters;
+import dev.handover.replication.register.internal.VoterList;
+import dev.handover.replication.voters.internal.Voters;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

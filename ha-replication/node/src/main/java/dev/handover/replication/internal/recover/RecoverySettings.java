@@ -3,7 +3,7 @@ package dev.handover.replication.internal.recover;
 import dev.handover.NodeId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;
-import dev.handover.replication.voters.Voters;
+import dev.handover.replication.voters.internal.Voters;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

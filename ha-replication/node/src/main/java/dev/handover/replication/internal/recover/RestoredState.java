@@ -1,11 +1,11 @@
 package dev.handover.replication.internal.recover;
 
-import dev.handover.archive.ArchivedState;
-import dev.handover.archive.RestoreLoss;
-import dev.handover.archive.RestorePlan;
 import dev.handover.archive.RestoreProgress;
+import dev.handover.archive.internal.reader.ArchivedState;
+import dev.handover.archive.internal.reader.RestoreLoss;
+import dev.handover.archive.internal.reader.RestorePlan;
 import dev.handover.archive.internal.restore.RestoredHistory;
-import dev.handover.replication.protocol.SnapshotPosition;
+import dev.handover.replication.protocol.internal.SnapshotPosition;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.UUID;

@@ -3,7 +3,7 @@ package dev.handover.replication.internal.recover;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;
 import dev.handover.replication.recovery.RecoveryRefusedException;
-import dev.handover.replication.recovery.StoreCopy;
+import dev.handover.replication.recovery.internal.StoreCopy;
 import dev.handover.replication.recovery.internal.Succession;
 import java.io.IOException;
 import java.util.Objects;

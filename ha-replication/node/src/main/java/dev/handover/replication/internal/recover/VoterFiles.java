@@ -1,12 +1,12 @@
 package dev.handover.replication.internal.recover;
 
 import dev.handover.replication.recovery.internal.Succession;
-import dev.handover.replication.register.GroupRecord;
-import dev.handover.replication.register.Register;
-import dev.handover.replication.register.RegisterChange;
-import dev.handover.replication.register.VoterList;
-import dev.handover.replication.register.VoterRecord;
-import dev.handover.replication.register.VoterState;
+import dev.handover.replication.register.internal.GroupRecord;
+import dev.handover.replication.register.internal.Register;
+import dev.handover.replication.register.internal.RegisterChange;
+import dev.handover.replication.register.internal.VoterList;
+import dev.handover.replication.register.internal.VoterRecord;
+import dev.handover.replication.register.internal.VoterState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

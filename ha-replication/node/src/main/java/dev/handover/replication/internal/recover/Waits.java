@@ -5,7 +5,7 @@ import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
 import dev.handover.internal.Environment;
-import dev.handover.io.IoErrors;
+import dev.handover.io.internal.IoErrors;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.handover.replication.internal.releases;
 
 import dev.handover.NodeId;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.HashSet;
 import java.util.Set;
 import org.slf4j.Logger;

@@ -1,7 +1,7 @@
 package dev.handover.replication.internal.releases;
 
-import dev.handover.logging.Loggers;
-import dev.handover.replication.protocol.Message;
+import dev.handover.logging.internal.Loggers;
+import dev.handover.replication.protocol.internal.Message;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

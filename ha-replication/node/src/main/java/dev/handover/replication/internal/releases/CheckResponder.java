@@ -2,14 +2,14 @@ package dev.handover.replication.internal.releases;
 
 import dev.handover.CommandRejectedException;
 import dev.handover.NodeId;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.logging.internal.Passwords;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.releases.CheckMessage.Question;
 import dev.handover.replication.internal.releases.CheckMessage.Verdict;
 import dev.handover.replication.internal.releases.CheckMessage.Veto;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Message;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

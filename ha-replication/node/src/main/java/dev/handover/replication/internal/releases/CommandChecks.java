@@ -11,7 +11,7 @@ import dev.handover.replication.internal.releases.CheckMessage.Question;
 import dev.handover.replication.internal.releases.CheckMessage.Verdict;
 import dev.handover.replication.internal.releases.CheckMessage.Veto;
 import dev.handover.replication.internal.releases.OtherBuilds.Peer;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,16 +2,16 @@ package dev.handover.replication.internal.replica;
 
 import dev.handover.Configuration;
 import dev.handover.NodeId;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.logging.internal.Passwords;
 import dev.handover.replication.internal.UndecodableCommand;
 import dev.handover.replication.internal.requests.CoreSteps;
 import dev.handover.replication.internal.state.GroupApplier;
 import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.Worker;
-import dev.handover.replication.protocol.Event;
-import dev.handover.replication.protocol.Message;
-import dev.handover.replication.protocol.SnapshotPosition;
+import dev.handover.replication.protocol.internal.Event;
+import dev.handover.replication.protocol.internal.Message;
+import dev.handover.replication.protocol.internal.SnapshotPosition;
 import dev.handover.replication.recovery.internal.StoppedEntry;
 import org.slf4j.Logger;
 

@@ -1,7 +1,7 @@
 package dev.handover.replication.internal.replica;
 
 import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

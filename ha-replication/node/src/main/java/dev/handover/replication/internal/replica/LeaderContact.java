@@ -2,7 +2,7 @@ package dev.handover.replication.internal.replica;
 
 import dev.handover.Role;
 import dev.handover.replication.protocol.FollowerStatus;
-import dev.handover.replication.protocol.ReplicaStatus;
+import dev.handover.replication.protocol.internal.ReplicaStatus;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package dev.handover.replication.internal.replica;
 
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Message;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalLong;

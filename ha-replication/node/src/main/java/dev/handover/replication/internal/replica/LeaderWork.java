@@ -2,12 +2,12 @@ package dev.handover.replication.internal.replica;
 
 import dev.handover.Registration;
 import dev.handover.internal.Environment;
-import dev.handover.io.SystemExit;
+import dev.handover.io.internal.SystemExit;
 import dev.handover.leadership.LeaderTask;
-import dev.handover.leadership.LeaderTaskRunner;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
-import dev.handover.logging.Loggers;
+import dev.handover.leadership.internal.LeaderTaskRunner;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.runs.ElectionRuns;
 import dev.handover.replication.internal.runs.Move.Calls;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.internal.SharedStateLevel;
 import dev.handover.replication.internal.settings.OtherSite;
-import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.internal.Event;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

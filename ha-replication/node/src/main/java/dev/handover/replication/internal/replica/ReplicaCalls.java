@@ -17,8 +17,8 @@ import dev.handover.replication.internal.requests.Requests;
 import dev.handover.replication.internal.requests.Transfers;
 import dev.handover.replication.internal.site.ReplicaSite;
 import dev.handover.replication.internal.state.GroupApplier;
-import dev.handover.replication.protocol.Message;
-import dev.handover.replication.protocol.ReplicaStatus;
+import dev.handover.replication.protocol.internal.Message;
+import dev.handover.replication.protocol.internal.ReplicaStatus;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,7 +6,7 @@ import dev.handover.replication.internal.context.NodeContext;
 import dev.handover.replication.internal.history.SitePeers;
 import dev.handover.replication.internal.releases.CheckHost;
 import dev.handover.replication.internal.runs.NodeRuns;
-import dev.handover.replication.protocol.PreferredMoves;
+import dev.handover.replication.protocol.internal.PreferredMoves;
 import dev.handover.replication.transport.Transport;
 import java.util.Set;
 import java.util.SortedMap;

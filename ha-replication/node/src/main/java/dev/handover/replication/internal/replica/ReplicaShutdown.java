@@ -2,11 +2,11 @@ package dev.handover.replication.internal.replica;
 
 import dev.handover.HandoverException;
 import dev.handover.ReplicaFaultedException;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.status.StatusListeners;
 import dev.handover.replication.internal.threads.FatalErrorReport;
-import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.internal.Event;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

@@ -2,12 +2,12 @@ package dev.handover.replication.internal.replica;
 
 import dev.handover.NodeId;
 import dev.handover.Role;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.calls.Admission;
 import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.protocol.Event;
-import dev.handover.replication.protocol.Message;
-import dev.handover.replication.protocol.ReplicaStatus;
+import dev.handover.replication.protocol.internal.Event;
+import dev.handover.replication.protocol.internal.Message;
+import dev.handover.replication.protocol.internal.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

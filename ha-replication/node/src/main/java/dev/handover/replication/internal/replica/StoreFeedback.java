@@ -3,8 +3,8 @@ package dev.handover.replication.internal.replica;
 import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.internal.site.ReplicaSite;
 import dev.handover.replication.internal.store.ConfigurationStoreClient;
-import dev.handover.replication.recovery.CommittedPosition;
-import dev.handover.replication.recovery.SkippedEntries;
+import dev.handover.replication.recovery.internal.CommittedPosition;
+import dev.handover.replication.recovery.internal.SkippedEntries;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the client of the configuration store with the other parts of its replica. */

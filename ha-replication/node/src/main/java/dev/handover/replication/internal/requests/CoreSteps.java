@@ -6,9 +6,9 @@ import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.internal.context.NodeContext;
 import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.ProgressCounter;
-import dev.handover.replication.protocol.Effect;
-import dev.handover.replication.protocol.Event;
-import dev.handover.replication.protocol.ReplicaProtocol;
+import dev.handover.replication.protocol.internal.Effect;
+import dev.handover.replication.protocol.internal.Event;
+import dev.handover.replication.protocol.internal.ReplicaProtocol;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

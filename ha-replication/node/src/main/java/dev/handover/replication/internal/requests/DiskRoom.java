@@ -2,7 +2,7 @@ package dev.handover.replication.internal.requests;
 
 import dev.handover.event.HaEvent;
 import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.protocol.Event;
+import dev.handover.replication.protocol.internal.Event;
 import java.util.Optional;
 import java.util.function.Consumer;
 

@@ -1,8 +1,8 @@
 package dev.handover.replication.internal.requests;
 
 import dev.handover.replication.internal.OwnCopy;
-import dev.handover.replication.protocol.Effect;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.Effect;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.IntConsumer;
 

@@ -1,7 +1,7 @@
 package dev.handover.replication.internal.requests;
 
 import dev.handover.internal.Environment;
-import dev.handover.replication.protocol.LeaseOptions;
+import dev.handover.replication.protocol.internal.LeaseOptions;
 import java.util.function.LongSupplier;
 
 /**

@@ -2,8 +2,8 @@ package dev.handover.replication.internal.requests;
 
 import dev.handover.replication.internal.OwnCopy;
 import dev.handover.replication.internal.state.GroupApplier;
-import dev.handover.replication.protocol.Effect;
-import dev.handover.replication.protocol.Lease;
+import dev.handover.replication.protocol.internal.Effect;
+import dev.handover.replication.protocol.internal.Lease;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

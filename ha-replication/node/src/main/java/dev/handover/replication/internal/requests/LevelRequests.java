@@ -7,7 +7,7 @@ import dev.handover.coordination.Member;
 import dev.handover.internal.Environment;
 import dev.handover.replication.internal.SharedStateLevel;
 import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.protocol.FeatureLevels;
+import dev.handover.replication.protocol.internal.FeatureLevels;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -6,7 +6,7 @@ import dev.handover.replication.internal.calls.Submission;
 import dev.handover.replication.internal.context.NodeContext;
 import dev.handover.replication.internal.state.GroupApplier;
 import dev.handover.replication.internal.threads.Task;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

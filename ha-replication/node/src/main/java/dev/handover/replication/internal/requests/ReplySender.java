@@ -1,10 +1,10 @@
 package dev.handover.replication.internal.requests;
 
 import dev.handover.NodeId;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.calls.OversizedReply;
 import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Message;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package dev.handover.replication.internal.requests;
 
 import dev.handover.replication.internal.calls.Origin;
 import dev.handover.replication.internal.calls.Submission;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

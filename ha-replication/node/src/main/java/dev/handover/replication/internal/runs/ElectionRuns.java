@@ -2,7 +2,7 @@ package dev.handover.replication.internal.runs;
 
 import dev.handover.Registration;
 import dev.handover.internal.Environment;
-import dev.handover.io.SystemExit;
+import dev.handover.io.internal.SystemExit;
 import dev.handover.replication.internal.runs.Move.Calls;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;

@@ -4,7 +4,7 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.internal.Environment;
 import dev.handover.replication.internal.questions.OpsChannel;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Message;
 import dev.handover.replication.transport.Envelope;
 import java.time.Duration;
 import java.util.Collection;

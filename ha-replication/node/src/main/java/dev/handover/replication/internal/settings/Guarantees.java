@@ -1,9 +1,9 @@
 package dev.handover.replication.internal.settings;
 
 import dev.handover.Configuration;
-import dev.handover.replication.protocol.Durability;
-import dev.handover.replication.protocol.LeaseOptions;
-import dev.handover.replication.protocol.internal.state.ElectionIds;
+import dev.handover.replication.protocol.internal.Durability;
+import dev.handover.replication.protocol.internal.ElectionIds;
+import dev.handover.replication.protocol.internal.LeaseOptions;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;

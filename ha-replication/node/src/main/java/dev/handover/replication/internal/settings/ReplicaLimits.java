@@ -10,7 +10,7 @@ import dev.handover.coordination.MemberAttributes;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.protocol.FollowerStatus;
-import dev.handover.replication.protocol.ReplicaLimit;
+import dev.handover.replication.protocol.internal.ReplicaLimit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -4,7 +4,7 @@ import dev.handover.NodeId;
 import dev.handover.replication.SiteStatus;
 import dev.handover.replication.SiteStatus.State;
 import dev.handover.replication.internal.settings.OtherSite;
-import dev.handover.replication.site.Report;
+import dev.handover.replication.site.internal.Report;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -6,7 +6,7 @@ import dev.handover.NodeId;
 import dev.handover.replication.TransferResult;
 import dev.handover.replication.internal.slowness.SlownessJudge.Finding;
 import dev.handover.replication.protocol.FollowerStatus;
-import dev.handover.replication.protocol.PreferredMoves;
+import dev.handover.replication.protocol.internal.PreferredMoves;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,19 +1,19 @@
 package dev.handover.replication.internal.state;
 
 import dev.handover.CommandRejectedException;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.Command;
-import dev.handover.replication.InPlaceStateMachine;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.HostedStateMachine;
+import dev.handover.replication.internal.InPlaceStateMachine;
 import dev.handover.replication.internal.UndecodableCommand;
 import dev.handover.replication.internal.calls.Copies;
 import dev.handover.replication.internal.calls.MarkedAnswer;
 import dev.handover.replication.internal.comparison.AnswerComparison;
 import dev.handover.replication.internal.context.AnswerObserver;
 import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.PayloadMemory;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.PayloadMemory;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.function.Function;

@@ -4,12 +4,12 @@ import dev.handover.CommandRejectedException;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.internal.calls.MarkedAnswer;
 import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.RebuildAdvice;
-import dev.handover.replication.protocol.Sessions;
-import dev.handover.replication.protocol.SnapshotPosition;
-import dev.handover.replication.recovery.SkippedEntries;
-import dev.handover.replication.site.Turns;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.RebuildAdvice;
+import dev.handover.replication.protocol.internal.Sessions;
+import dev.handover.replication.protocol.internal.SnapshotPosition;
+import dev.handover.replication.recovery.internal.SkippedEntries;
+import dev.handover.replication.site.internal.Turns;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -1,15 +1,14 @@
 package dev.handover.replication.internal.state;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.Outbox;
 import dev.handover.replication.Outbox.Message;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.calls.OutboxAcknowledgement;
 import dev.handover.replication.internal.comparison.Results;
 import dev.handover.replication.internal.outbox.OutboxDelivery;
-import dev.handover.replication.internal.outbox.OutboxParts;
 import dev.handover.replication.internal.outbox.OutboxState;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -31,7 +30,9 @@ public final class GroupOutbox {
     public GroupOutbox(String label, StateMachine machine, LongSupplier wallClockMillis) {
         this.label = label;
         outbox = machine.outbox();
-        state = outbox == null ? new OutboxState(wallClockMillis) : OutboxParts.state(outbox);
+        state = outbox == null
+                ? new OutboxState(wallClockMillis)
+                : outbox.internals().state();
         state.begin(label, wallClockMillis);
     }
 
@@ -62,7 +63,7 @@ public final class GroupOutbox {
         }
         state.keep();
         if (any) {
-            OutboxParts.delivery(outbox).onMessagesChanged();
+            outbox.internals().onMessagesChanged();
         }
     }
 
@@ -78,7 +79,7 @@ public final class GroupOutbox {
         if (OutboxAcknowledgement.is(entry)) {
             state.delivered(OutboxAcknowledgement.of(entry).upTo());
             if (outbox != null) {
-                OutboxParts.delivery(outbox).onMessagesChanged();
+                outbox.internals().onMessagesChanged();
             }
         }
     }
@@ -87,13 +88,13 @@ public final class GroupOutbox {
 
     public void connect(OutboxDelivery.Link link) {
         if (outbox != null) {
-            OutboxParts.delivery(outbox).connect(link);
+            outbox.internals().connect(link);
         }
     }
 
     void leads(boolean now) {
         if (outbox != null) {
-            OutboxParts.delivery(outbox).leads(now);
+            outbox.internals().leads(now);
         }
     }
 
@@ -101,13 +102,13 @@ public final class GroupOutbox {
     public CompletableFuture<Void> finish() {
         return outbox == null
                 ? CompletableFuture.completedFuture(null)
-                : OutboxParts.delivery(outbox).finish();
+                : outbox.internals().finish();
     }
 
     /** Delivers nothing more. Any thread. */
     public void end() {
         if (outbox != null) {
-            OutboxParts.delivery(outbox).disconnect();
+            outbox.internals().disconnect();
         }
     }
 
@@ -134,7 +135,7 @@ public final class GroupOutbox {
     void restore(OutboxState.Content content) {
         state.restore(content);
         if (outbox != null) {
-            OutboxParts.delivery(outbox).onMessagesChanged();
+            outbox.internals().onMessagesChanged();
         } else if (!content.messages().isEmpty()) {
             LOG.warn(
                     "{} {} messages wait in the outbox, and this state machine has none, so that nothing delivers them."

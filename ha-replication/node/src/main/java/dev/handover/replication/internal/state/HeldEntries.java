@@ -3,7 +3,7 @@ package dev.handover.replication.internal.state;
 import dev.handover.replication.internal.calls.Origin;
 import dev.handover.replication.internal.comparison.AnswerComparison;
 import dev.handover.replication.internal.comparison.RecordsAhead;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.handover.replication.internal.state;
 
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.Sessions;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.Sessions;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;

@@ -1,17 +1,17 @@
 package dev.handover.replication.internal.state;
 
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.calls.Applier;
 import dev.handover.replication.internal.comparison.RecordsAhead;
 import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.Sessions;
-import dev.handover.replication.protocol.SnapshotPosition;
-import dev.handover.replication.storage.LogStore;
-import dev.handover.replication.storage.SnapshotInfo;
-import dev.handover.replication.storage.SnapshotSource;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.Sessions;
+import dev.handover.replication.protocol.internal.SnapshotPosition;
+import dev.handover.replication.storage.internal.LogStore;
+import dev.handover.replication.storage.internal.SnapshotInfo;
+import dev.handover.replication.storage.internal.SnapshotSource;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -5,10 +5,10 @@ import dev.handover.event.HaEvent;
 import dev.handover.replication.internal.HostedStateMachine;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.outbox.OutboxState;
-import dev.handover.replication.protocol.RebuildAdvice;
-import dev.handover.replication.protocol.RecoveredReplica;
-import dev.handover.replication.protocol.SnapshotPosition;
-import dev.handover.replication.storage.SnapshotInfo;
+import dev.handover.replication.protocol.internal.RebuildAdvice;
+import dev.handover.replication.protocol.internal.RecoveredReplica;
+import dev.handover.replication.protocol.internal.SnapshotPosition;
+import dev.handover.replication.storage.internal.SnapshotInfo;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -6,7 +6,7 @@ import dev.handover.Redundancy;
 import dev.handover.ReplicaId;
 import dev.handover.Role;
 import dev.handover.coordination.Member;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.context.NodeContext;
 import dev.handover.replication.internal.context.RecoverAdvice;
 import dev.handover.replication.internal.context.ReplicaContext;

@@ -1,6 +1,6 @@
 package dev.handover.replication.internal.status;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 

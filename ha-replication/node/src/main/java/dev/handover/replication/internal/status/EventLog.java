@@ -4,7 +4,7 @@ import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.Role;
 import dev.handover.event.HaEvent;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.context.ElectionLines;
 import java.util.HashSet;
 import java.util.Set;

@@ -3,7 +3,7 @@ package dev.handover.replication.internal.status;
 import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.Role;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.values.Standing;
 import dev.handover.replication.internal.values.StoreProblem;

@@ -4,7 +4,7 @@ import dev.handover.Configuration;
 import dev.handover.ReplicaId;
 import dev.handover.Role;
 import dev.handover.coordination.Member;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.context.RecoverAdvice;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.values.Standing;

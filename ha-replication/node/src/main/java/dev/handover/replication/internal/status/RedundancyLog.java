@@ -2,7 +2,7 @@ package dev.handover.replication.internal.status;
 
 import dev.handover.NodeId;
 import dev.handover.Redundancy;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.register.internal.DisposableGroup;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;

@@ -13,7 +13,7 @@ import dev.handover.replication.internal.threads.Answer;
 import dev.handover.replication.internal.threads.Task;
 import dev.handover.replication.internal.values.Standing;
 import dev.handover.replication.protocol.FollowerStatus;
-import dev.handover.replication.protocol.ReplicaStatus;
+import dev.handover.replication.protocol.internal.ReplicaStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;

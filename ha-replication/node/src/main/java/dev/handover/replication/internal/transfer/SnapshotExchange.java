@@ -6,8 +6,8 @@ import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.state.PendingRestores;
 import dev.handover.replication.internal.threads.SnapshotThread;
 import dev.handover.replication.internal.values.SnapshotRequest;
-import dev.handover.replication.protocol.Message;
-import dev.handover.replication.protocol.ReplicaStatus;
+import dev.handover.replication.protocol.internal.Message;
+import dev.handover.replication.protocol.internal.ReplicaStatus;
 
 /**
  * The event loop's part of snapshots between nodes. It decides which of them are wanted, and leaves the work to {@link

@@ -1,11 +1,11 @@
 package dev.handover.replication.internal.transfer;
 
 import dev.handover.ReplicaId;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.context.ReplicaContext;
-import dev.handover.replication.protocol.Message;
-import dev.handover.replication.storage.SnapshotInfo;
-import dev.handover.replication.storage.SnapshotSource;
+import dev.handover.replication.protocol.internal.Message;
+import dev.handover.replication.storage.internal.SnapshotInfo;
+import dev.handover.replication.storage.internal.SnapshotSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;

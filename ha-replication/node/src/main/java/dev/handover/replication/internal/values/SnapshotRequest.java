@@ -1,6 +1,6 @@
 package dev.handover.replication.internal.values;
 
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Message;
 import java.util.UUID;
 
 /**

@@ -1,14 +1,14 @@
 package dev.handover.replication.internal.writethrough;
 
 import dev.handover.Configuration;
-import dev.handover.archive.DamagedObjectException;
 import dev.handover.archive.internal.database.WriteThroughRows;
 import dev.handover.archive.internal.database.WriteThroughRows.Mark;
-import dev.handover.logging.Loggers;
+import dev.handover.archive.internal.format.DamagedObjectException;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.replica.Replica;
-import dev.handover.replication.protocol.Effect;
-import dev.handover.replication.protocol.Event;
-import dev.handover.replication.protocol.LogEntry;
+import dev.handover.replication.protocol.internal.Effect;
+import dev.handover.replication.protocol.internal.Event;
+import dev.handover.replication.protocol.internal.LogEntry;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;

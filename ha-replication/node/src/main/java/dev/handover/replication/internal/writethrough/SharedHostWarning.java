@@ -2,11 +2,11 @@ package dev.handover.replication.internal.writethrough;
 
 import dev.handover.Configuration;
 import dev.handover.NodeId;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.settings.Guarantees;
 import dev.handover.replication.internal.settings.ReplicaLimits;
-import dev.handover.replication.protocol.ReplicaLimit.Announced;
+import dev.handover.replication.protocol.internal.ReplicaLimit.Announced;
 import java.util.Collection;
 import java.util.Map;
 import org.slf4j.Logger;

@@ -7,7 +7,7 @@ import dev.handover.Await;
 import dev.handover.internal.Environment;
 import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.Worker;
-import dev.handover.replication.protocol.ProtocolOptions;
+import dev.handover.replication.protocol.internal.ProtocolOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;

@@ -7,7 +7,7 @@ import dev.handover.replication.internal.comparison.Checkpoints.Checkpoint;
 import dev.handover.replication.internal.comparison.ComparisonMessage.Report;
 import dev.handover.replication.internal.comparison.ComparisonMessage.Ruling;
 import dev.handover.replication.internal.context.WantedVersions.View;
-import dev.handover.replication.protocol.Message;
+import dev.handover.replication.protocol.internal.Message;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HexFormat;

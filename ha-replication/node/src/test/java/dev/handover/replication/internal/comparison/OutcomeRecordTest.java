@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.handover.NodeId;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.Proposal;
-import dev.handover.replication.protocol.Sessions;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.Proposal;
+import dev.handover.replication.protocol.internal.Sessions;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HexFormat;

@@ -2,7 +2,7 @@ package dev.handover.replication.internal.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.replication.storage.LogStore;
+import dev.handover.replication.storage.internal.LogStore;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Tier;
 import dev.handover.harness.Program;
 import dev.handover.internal.Environment;
-import dev.handover.io.ProcessLock;
+import dev.handover.io.internal.ProcessLock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

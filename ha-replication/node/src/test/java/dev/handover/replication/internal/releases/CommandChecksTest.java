@@ -11,7 +11,6 @@ import dev.handover.RedundancyException;
 import dev.handover.Tier;
 import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.typed.TypedLog;
 import dev.handover.replication.typed.TypedSession;
 import dev.handover.testkit.InMemoryCluster;
@@ -233,7 +232,7 @@ class CommandChecksTest {
         assertRefused(1, NEW);
         waive(3);
         assertThat(submit(1, OLD)).isOne();
-        NodeInternals.of(cluster.node("node-3")).vetoes().restore("shop");
+        cluster.node("node-3").internals().vetoes().restore("shop");
         cluster.sleep(Duration.ofMillis(20));
         assertRefused(1, NEW);
         waive(3);
@@ -242,7 +241,7 @@ class CommandChecksTest {
 
         for (String old : List.of("node-2", "node-3")) {
             cluster.await(old + " stops", () -> cluster.log(old).status().fault() != null);
-            NodeInternals.of(cluster.node(old)).vetoes().restore("shop");
+            cluster.node(old).internals().vetoes().restore("shop");
         }
         assertThat(millisFor(1, NEW)).as("a stopped replica has no veto").isLessThan(200);
         cluster.kill("node-2");
@@ -267,7 +266,7 @@ class CommandChecksTest {
         other.submit(OLD).get(30, SECONDS);
         var old = cluster.node("node-2").join(group, new Till(1));
         old.awaitInSync(Duration.ofSeconds(20)).get();
-        NodeInternals.of(cluster.node("node-2")).vetoes().waive("shop", any -> !any.equals(group));
+        cluster.node("node-2").internals().vetoes().waive("shop", any -> !any.equals(group));
 
         assertThatThrownBy(() -> other.submit(NEW).get(30, SECONDS)).hasCauseInstanceOf(CommandRejectedException.class);
         old.close();
@@ -336,7 +335,7 @@ class CommandChecksTest {
     }
 
     private void waive(int node) {
-        NodeInternals.of(cluster.node("node-" + node)).vetoes().waive("shop", group -> true);
+        cluster.node("node-" + node).internals().vetoes().waive("shop", group -> true);
     }
 
     private CompletableFuture<Void> holdChecksOn(int node) {
@@ -346,7 +345,7 @@ class CommandChecksTest {
     }
 
     private Environment environment(int node) {
-        return NodeInternals.of(cluster.node("node-" + node)).environment();
+        return cluster.node("node-" + node).internals().environment();
     }
 
     private TypedLog<String, Integer> log(int node) {

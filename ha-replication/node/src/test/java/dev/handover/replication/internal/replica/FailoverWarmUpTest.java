@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.internal.Environment;
-import dev.handover.replication.protocol.ProtocolOptions;
+import dev.handover.replication.protocol.internal.ProtocolOptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -3,9 +3,9 @@ package dev.handover.replication.internal.requests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.replication.internal.OwnCopy;
-import dev.handover.replication.protocol.Effect;
-import dev.handover.replication.protocol.LogEntry;
-import dev.handover.replication.protocol.SnapshotPosition;
+import dev.handover.replication.protocol.internal.Effect;
+import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.SnapshotPosition;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

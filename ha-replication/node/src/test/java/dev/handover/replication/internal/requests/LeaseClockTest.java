@@ -2,7 +2,7 @@ package dev.handover.replication.internal.requests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.replication.protocol.LeaseOptions;
+import dev.handover.replication.protocol.internal.LeaseOptions;
 import org.junit.jupiter.api.Test;
 
 class LeaseClockTest {

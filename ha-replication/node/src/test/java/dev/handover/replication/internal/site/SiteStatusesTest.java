@@ -6,7 +6,7 @@ import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.replication.SiteStatus;
 import dev.handover.replication.SiteStatus.State;
-import dev.handover.replication.site.Report;
+import dev.handover.replication.site.internal.Report;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;

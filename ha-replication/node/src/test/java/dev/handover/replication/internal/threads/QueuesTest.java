@@ -10,7 +10,7 @@ import dev.handover.replication.internal.calls.Admission;
 import dev.handover.replication.internal.calls.Applier;
 import dev.handover.replication.internal.requests.LongMap;
 import dev.handover.replication.internal.state.BatchAnswers;
-import dev.handover.replication.protocol.ProtocolOptions;
+import dev.handover.replication.protocol.internal.ProtocolOptions;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashMap;

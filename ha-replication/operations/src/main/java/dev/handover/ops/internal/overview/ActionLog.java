@@ -4,7 +4,7 @@ import dev.handover.archive.internal.cluster.ClusterHistory;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.logging.internal.Passwords;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

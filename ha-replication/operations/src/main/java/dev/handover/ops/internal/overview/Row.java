@@ -1,6 +1,6 @@
 package dev.handover.ops.internal.overview;
 
-import dev.handover.evidence.FlatJson;
+import dev.handover.evidence.internal.FlatJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import dev.handover.ReplicaId;
 import dev.handover.coordination.Member;
 import dev.handover.ops.internal.verdict.Finding.Kind;
 import dev.handover.replication.internal.settings.ReplicaLimits;
-import dev.handover.replication.recovery.MovedGroup;
+import dev.handover.replication.recovery.internal.MovedGroup;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;

@@ -2,7 +2,7 @@ package dev.handover.shared.internal.adapters;
 
 import dev.handover.OverloadedException;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -4,9 +4,8 @@ import dev.handover.Configuration;
 import dev.handover.HandoverException;
 import dev.handover.OverloadedException;
 import dev.handover.internal.Environment;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.ReplicatedLog;
-import dev.handover.replication.internal.node.LeadershipInternals;
 import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
 import dev.handover.shared.internal.adapters.SharedAccess;
@@ -72,7 +71,7 @@ public final class JobLocks {
 
     public JobLocks(SharedState shared) {
         this.shared = shared;
-        SharedAccess access = SharedAccess.of(shared);
+        SharedAccess access = shared.internals();
         access.reserveFor(MAP_PREFIX);
         log = access.log();
         environment = Environment.ofHolder(log);
@@ -86,16 +85,14 @@ public final class JobLocks {
      * @throws HandoverException if the group does not answer or is full; the job must not run
      */
     public @Nullable Run tryLock(String job, Duration atMost, Duration atLeast) {
-        if (followsOtherSite() || LeadershipInternals.of(log.leadership()).isHeldBack()) {
+        if (followsOtherSite() || log.leadership().internals().isHeldBack()) {
             return null;
         }
         SharedMap<String, String> entries = shared.map(MAP_PREFIX + job);
         Run run = new Run(job, entries);
         try {
             // The first read may join the group, whose colour is known only then.
-            return isFree(entries)
-                            && !LeadershipInternals.of(log.leadership()).isHeldBack()
-                            && run.acquire(atMost, atLeast)
+            return isFree(entries) && !log.leadership().internals().isHeldBack() && run.acquire(atMost, atLeast)
                     ? run
                     : null;
         } catch (HandoverException e) {

@@ -6,7 +6,6 @@ import dev.handover.coordination.VoterStatus;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.StateMachine;
-import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.shared.internal.adapters.RoomRefusals;
 import dev.handover.spring.internal.actuator.HealthReport.Status;
 import java.util.LinkedHashMap;
@@ -39,14 +38,14 @@ public final class GroupsHealth implements HealthComponents {
         if (node.voterStatus().isPresent()) {
             components.putIfAbsent(VOTERS, this::voters); // a group with that name is shown instead of them
         }
-        if (!NodeInternals.of(node).colours().isEmpty()) {
+        if (!node.internals().colours().isEmpty()) {
             components.putIfAbsent("live-colour", this::liveColour);
         }
         return components;
     }
 
     private HealthReport liveColour() {
-        List<String> outages = NodeInternals.of(node).colours().outages();
+        List<String> outages = node.internals().colours().outages();
         return outages.isEmpty()
                 ? HealthReport.of(Status.UP)
                 : HealthReport.of(Status.OUT_OF_SERVICE).with("problem", String.join("; ", outages));

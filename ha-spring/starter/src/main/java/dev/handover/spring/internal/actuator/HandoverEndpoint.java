@@ -1,7 +1,8 @@
 package dev.handover.spring.internal.actuator;
 
 import dev.handover.HandoverException;
-import dev.handover.logging.Loggers;
+import dev.handover.internal.Timers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.logging.internal.Passwords;
 import dev.handover.ops.OpsAccess;
 import dev.handover.ops.OpsModel;
@@ -9,7 +10,6 @@ import dev.handover.ops.OpsPage;
 import dev.handover.ops.OpsSnapshot;
 import dev.handover.spring.internal.methods.Futures;
 import dev.handover.spring.internal.properties.OperatorProperties;
-import dev.handover.timing.Timers;
 import java.security.Principal;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,12 +1,12 @@
 package dev.handover.spring.internal.actuator;
 
 import dev.handover.GroupId;
+import dev.handover.internal.Timers;
 import dev.handover.ops.OpsHealth;
 import dev.handover.ops.OpsModel;
 import dev.handover.replication.HaNode;
 import dev.handover.spring.internal.actuator.HealthReport.Status;
 import dev.handover.spring.internal.lifecycle.NodeElections;
-import dev.handover.timing.Timers;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;

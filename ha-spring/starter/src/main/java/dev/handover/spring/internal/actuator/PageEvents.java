@@ -1,7 +1,7 @@
 package dev.handover.spring.internal.actuator;
 
 import dev.handover.Registration;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.ops.OpsModel;
 import dev.handover.ops.OpsSnapshot;
 import java.io.IOException;

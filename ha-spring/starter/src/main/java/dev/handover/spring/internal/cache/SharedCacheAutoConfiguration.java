@@ -1,6 +1,6 @@
 package dev.handover.spring.internal.cache;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.shared.SharedState;
 import dev.handover.spring.cache.SharedCacheManager;
 import dev.handover.spring.internal.cachetypes.ResolverInstaller;

@@ -1,6 +1,6 @@
 package dev.handover.spring.internal.cachetypes;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

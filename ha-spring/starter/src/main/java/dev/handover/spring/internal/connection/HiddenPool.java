@@ -1,7 +1,7 @@
 package dev.handover.spring.internal.connection;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.database.internal.ConnectionLife;
 import java.io.PrintWriter;
 import java.sql.Connection;

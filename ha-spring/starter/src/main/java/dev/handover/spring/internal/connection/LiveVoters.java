@@ -1,8 +1,8 @@
 package dev.handover.spring.internal.connection;
 
 import dev.handover.coordination.ConfigurationStore;
-import dev.handover.io.IoErrors;
-import dev.handover.logging.Loggers;
+import dev.handover.io.internal.IoErrors;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.netty.NettyTransport;
 import dev.handover.netty.TlsOptions.PeerCheck;
 import dev.handover.replication.admin.VoterClient;

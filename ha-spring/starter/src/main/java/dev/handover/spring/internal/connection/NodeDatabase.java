@@ -3,7 +3,7 @@ package dev.handover.spring.internal.connection;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.internal.database.DatabaseArchiveStore;
 import dev.handover.coordination.ConfigurationStore;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.database.internal.SqlErrors;
 import dev.handover.spring.internal.properties.InvalidPropertyException;

@@ -3,7 +3,7 @@ package dev.handover.spring.internal.connection;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;
 import com.zaxxer.hikari.util.Credentials;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.database.internal.ConnectionLife;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,6 +1,6 @@
 package dev.handover.spring.internal.connection;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.netty.NettyTransport;
 import dev.handover.netty.TlsOptions;
 import dev.handover.netty.TlsOptions.PeerCheck;

@@ -1,7 +1,7 @@
 package dev.handover.spring.internal.consumers;
 
-import dev.handover.logging.Loggers;
-import dev.handover.timing.Timers;
+import dev.handover.internal.Timers;
+import dev.handover.logging.internal.Loggers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -2,7 +2,7 @@ package dev.handover.spring.internal.consumers;
 
 import dev.handover.Registration;
 import dev.handover.leadership.Leadership;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.spring.internal.lifecycle.InstanceColour;
 import dev.handover.spring.internal.methods.JobMethods;
 import dev.handover.spring.internal.methods.LeadershipSources;

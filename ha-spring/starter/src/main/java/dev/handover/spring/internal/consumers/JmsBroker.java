@@ -1,6 +1,6 @@
 package dev.handover.spring.internal.consumers;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.spring.internal.fields.SpringField;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;

@@ -1,6 +1,6 @@
 package dev.handover.spring.internal.consumers;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import jakarta.jms.Connection;
 import jakarta.jms.Destination;
 import jakarta.jms.InvalidClientIDException;

@@ -2,7 +2,7 @@ package dev.handover.spring.internal.guards;
 
 import dev.handover.guard.Guard;
 import dev.handover.guard.GuardRegistry;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import io.github.resilience4j.bulkhead.BulkheadConfig;
 import io.github.resilience4j.bulkhead.BulkheadRegistry;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;

@@ -1,12 +1,12 @@
 package dev.handover.spring.internal.lifecycle;
 
 import dev.handover.archive.ArchiveSettings;
-import dev.handover.archive.RestoreRefusedException;
+import dev.handover.archive.internal.reader.RestoreRefusedException;
 import dev.handover.archive.rehearsal.Rehearsal;
 import dev.handover.archive.rehearsal.RehearsalReport;
 import dev.handover.coordination.ConfigurationStore;
-import dev.handover.io.IoErrors;
-import dev.handover.logging.Loggers;
+import dev.handover.io.internal.IoErrors;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.spring.internal.properties.InvalidPropertyException;
 import java.io.IOException;
 import java.util.List;

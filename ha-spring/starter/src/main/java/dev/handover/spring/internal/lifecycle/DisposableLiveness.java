@@ -2,10 +2,10 @@ package dev.handover.spring.internal.lifecycle;
 
 import dev.handover.GroupId;
 import dev.handover.Registration;
-import dev.handover.logging.Loggers;
+import dev.handover.internal.Timers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
-import dev.handover.timing.Timers;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

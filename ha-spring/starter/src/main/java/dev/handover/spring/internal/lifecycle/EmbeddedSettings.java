@@ -1,8 +1,8 @@
 package dev.handover.spring.internal.lifecycle;
 
-import dev.handover.io.ProcessLock;
+import dev.handover.io.internal.ProcessLock;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.voters.Voters;
+import dev.handover.replication.voters.internal.Voters;
 import dev.handover.spring.internal.properties.HandoverProperties;
 import dev.handover.spring.internal.properties.InvalidPropertyException;
 import dev.handover.spring.internal.properties.StoreSetting;

@@ -2,12 +2,12 @@ package dev.handover.spring.internal.lifecycle;
 
 import dev.handover.Configuration;
 import dev.handover.GroupId;
+import dev.handover.internal.Timers;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.GroupStatus;
 import dev.handover.spring.internal.properties.HandoverProperties;
-import dev.handover.timing.Timers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

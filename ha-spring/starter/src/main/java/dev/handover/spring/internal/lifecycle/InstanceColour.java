@@ -2,7 +2,6 @@ package dev.handover.spring.internal.lifecycle;
 
 import dev.handover.Registration;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import dev.handover.takeover.bluegreen.TrafficMonitor;
 import java.util.List;
@@ -53,16 +52,14 @@ public final class InstanceColour implements SmartInitializingSingleton {
             Runnable report = () -> {
                 synchronized (this) { // keeps the reports in order
                     listener.accept(
-                            node == null
-                                    ? isLive()
-                                    : NodeInternals.of(node).colours().whyJobWaits(election) == null);
+                            node == null ? isLive() : node.internals().colours().whyJobWaits(election) == null);
                 }
             };
             List<Registration> parts = node == null
                     ? services.stream()
                             .map(service -> service.onStatus(status -> report.run()))
                             .toList()
-                    : List.of(NodeInternals.of(node).colours().onChange(report));
+                    : List.of(node.internals().colours().onChange(report));
             report.run();
             return () -> parts.forEach(Registration::close);
         });

@@ -1,6 +1,6 @@
 package dev.handover.spring.internal.lifecycle;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.shared.SharedState;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;

@@ -7,6 +7,7 @@ import dev.handover.Registration;
 import dev.handover.ReplicaClosedException;
 import dev.handover.ReplicaId;
 import dev.handover.Role;
+import dev.handover.internal.Timers;
 import dev.handover.replication.CommandCallback;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.EventLoopLog;
@@ -19,12 +20,10 @@ import dev.handover.replication.Session;
 import dev.handover.replication.SnapshotStatus;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.TransferResult;
-import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.shared.SharedState;
 import dev.handover.spring.internal.observation.LogObservations;
 import dev.handover.spring.internal.properties.HandoverProperties;
 import dev.handover.spring.internal.properties.InvalidPropertyException;
-import dev.handover.timing.Timers;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -177,12 +176,12 @@ public final class ManagedLog implements ReplicatedLog {
 
     /** Ends the plain Java jobs of these groups. While runs finish on the node, its other groups move. */
     CompletableFuture<?> stopJobs(Predicate<GroupId> groups) {
-        return NodeInternals.of(node).jobs().stopAll(groups);
+        return node.internals().jobs().stopAll(groups);
     }
 
     /** Returns whether a job is in progress on the node, also one in plain Java. */
     boolean nodeHasCalls() {
-        return joined() != null && NodeInternals.of(node).runs().hasCalls();
+        return joined() != null && node.internals().runs().hasCalls();
     }
 
     boolean isSharedState() {
@@ -400,7 +399,9 @@ public final class ManagedLog implements ReplicatedLog {
                 logs.stream().filter(log -> log.joined() != null).toList();
         logs.stream().filter(log -> !open.contains(log)).forEach(ManagedLog::close);
         if (!open.isEmpty()) {
-            NodeInternals.of(open.get(0).node)
+            open.get(0)
+                    .node
+                    .internals()
                     .leave(open.stream().map(ManagedLog::group).toList());
         }
     }

@@ -4,9 +4,8 @@ import dev.handover.GroupId;
 import dev.handover.jobs.internal.Candidacy;
 import dev.handover.jobs.internal.NodeJobs;
 import dev.handover.leadership.LeadershipSource;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.replication.internal.state.NoStateMachine;
 import dev.handover.spring.LeaderOnly;
 import dev.handover.spring.internal.observation.LogObservations;
@@ -160,7 +159,7 @@ public final class NodeElections implements ApplicationListener<HandoverLifecycl
             return;
         }
         try {
-            NodeInternals.of(own).decline(GroupId.of(name));
+            own.internals().decline(GroupId.of(name));
         } catch (IllegalArgumentException e) {
             LOG.debug("'{}' names a bean, and no group", name, e);
         }
@@ -225,7 +224,7 @@ public final class NodeElections implements ApplicationListener<HandoverLifecycl
      */
     public SortedSet<GroupId> served(HaNode of) {
         SortedSet<GroupId> candidates = new TreeSet<>(of.groups());
-        candidates.removeIf(NodeInternals.of(of).colours()::isOwnElection);
+        candidates.removeIf(of.internals().colours()::isOwnElection);
         if (hasSharedState && candidates.size() > 1) {
             candidates.remove(GroupId.of(SharedGroup.NAME));
         }

@@ -3,7 +3,6 @@ package dev.handover.spring.internal.lifecycle;
 import dev.handover.jobs.internal.JobLeadership;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.replication.GroupLeadership;
-import dev.handover.replication.internal.node.LeadershipInternals;
 import dev.handover.replication.internal.runs.Move;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,7 +70,7 @@ public final class RunningJobs implements SmartLifecycle {
             graces.add(leadership.whenIdle(Move.TRANSFER, grace.ofOtherCalls()));
             LeadershipSource source = leadership.source();
             Object election = source instanceof GroupLeadership group
-                    ? LeadershipInternals.of(group).log().group()
+                    ? group.internals().log().group()
                     : source;
             ofElections.merge(election, end, (one, other) -> CompletableFuture.allOf(one, other));
         }

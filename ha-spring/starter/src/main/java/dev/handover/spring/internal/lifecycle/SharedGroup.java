@@ -4,7 +4,6 @@ import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
 import dev.handover.shared.SharedState;
-import dev.handover.shared.internal.adapters.SharedAccess;
 import dev.handover.spring.internal.observation.LogObservations;
 import dev.handover.spring.internal.properties.HandoverProperties;
 import java.util.List;
@@ -35,7 +34,7 @@ public final class SharedGroup implements AutoCloseable {
             state = SharedState.of(log, SharedState.stateMachine()); // its listeners must not see what is restored
         } else {
             state = SharedState.of(log.joinUnobserved(), log.stateMachine());
-            log.awaitsRestartWhile(SharedAccess.of(state)::awaitsRestart);
+            log.awaitsRestartWhile(state.internals()::awaitsRestart);
         }
     }
 

@@ -1,11 +1,11 @@
 package dev.handover.spring.internal.lifecycle;
 
 import dev.handover.Registration;
-import dev.handover.logging.Loggers;
+import dev.handover.internal.Timers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.SiteStatus;
 import dev.handover.spring.internal.properties.HandoverProperties;
-import dev.handover.timing.Timers;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package dev.handover.spring.internal.lifecycle;
 import dev.handover.NodeId;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;
-import dev.handover.replication.voters.Voters;
+import dev.handover.replication.voters.internal.Voters;
 import dev.handover.shared.SharedState;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package dev.handover.spring.internal.methods;
 import dev.handover.guard.Guard;
 import dev.handover.guard.GuardRefusedException;
 import dev.handover.guard.GuardTimeoutException;
-import dev.handover.timing.Timers;
+import dev.handover.internal.Timers;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.concurrent.AbstractExecutorService;

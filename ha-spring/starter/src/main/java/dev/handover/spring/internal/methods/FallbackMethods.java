@@ -1,7 +1,7 @@
 package dev.handover.spring.internal.methods;
 
 import dev.handover.guard.Guard;
-import dev.handover.guard.GuardAdapters;
+import dev.handover.guard.internal.GuardInternals;
 import dev.handover.spring.Guarded;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -94,10 +94,10 @@ final class FallbackMethods {
     /** Calls the fallback for the closest type of exception, or throws the failure if there is none. */
     @Nullable
     Object call(Guard guard, MethodInvocation invocation, Throwable failure) throws Throwable {
-        if (!GuardAdapters.allowsFallback(failure)) {
+        if (!GuardInternals.allowsFallback(failure)) {
             throw failure;
         }
-        Throwable conventional = GuardAdapters.conventional(guard, failure);
+        Throwable conventional = guard.internals().conventional(failure);
         Throwable given =
                 !byException.containsKey(failure.getClass()) && byException.containsKey(conventional.getClass())
                         ? conventional

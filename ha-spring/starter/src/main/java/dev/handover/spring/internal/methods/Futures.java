@@ -1,6 +1,6 @@
 package dev.handover.spring.internal.methods;
 
-import dev.handover.timing.Timers;
+import dev.handover.internal.Timers;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

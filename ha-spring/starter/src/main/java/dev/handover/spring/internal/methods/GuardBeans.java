@@ -2,9 +2,8 @@ package dev.handover.spring.internal.methods;
 
 import dev.handover.guard.EndpointGroup;
 import dev.handover.guard.Guard;
-import dev.handover.guard.GuardAdapters;
 import dev.handover.guard.GuardRegistry;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.spring.Guarded;
 import dev.handover.spring.internal.properties.GuardProperties;
 import dev.handover.spring.internal.properties.InvalidPropertyException;
@@ -147,13 +146,15 @@ public final class GuardBeans implements SmartInitializingSingleton {
     boolean retriesOnlyIdempotent(String name) {
         Optional<Guard> bean = name.isEmpty() ? Optional.of(get(name)) : own(name, beans.getBeansOfType(Guard.class));
         if (bean.isPresent()) {
-            return GuardAdapters.retriesOnlyIdempotent(bean.get());
+            return bean.get().internals().retriesOnlyIdempotent();
         }
         String key = configuredName(name);
         boolean isBuiltAtStart = configured.containsKey(key) && !hasEndpoints(key);
         return isBuiltAtStart
-                ? GuardAdapters.retriesOnlyIdempotent(get(key))
-                : GuardAdapters.retriesOnlyIdempotent(registry, key);
+                ? get(key).internals().retriesOnlyIdempotent()
+                : registry.find(key)
+                        .map(guard -> guard.internals().retriesOnlyIdempotent())
+                        .orElseGet(() -> registry.internals().hasRetry(key));
     }
 
     /** Returns whether a bean of the application can build or find guards in the registry. */

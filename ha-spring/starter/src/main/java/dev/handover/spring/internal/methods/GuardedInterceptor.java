@@ -1,7 +1,6 @@
 package dev.handover.spring.internal.methods;
 
 import dev.handover.guard.Guard;
-import dev.handover.guard.GuardAdapters;
 import dev.handover.spring.Guarded;
 import java.lang.reflect.Method;
 import java.util.Map;
@@ -85,8 +84,9 @@ public final class GuardedInterceptor implements MethodInterceptor {
                 () -> stage(() -> Invocations.copy(invocation).proceed());
         UnaryOperator<CompletableFuture<@Nullable Object>> recovery = result -> fallback == null
                 ? result
-                : GuardAdapters.<@Nullable Object>recover(
-                        guard, result, failure -> stage(() -> fallback.call(guard, invocation, failure)));
+                : guard.internals()
+                        .<@Nullable Object>recover(
+                                result, failure -> stage(() -> fallback.call(guard, invocation, failure)));
         return AsyncThread.runs(invocation, method)
                 ? AsyncThread.call(guard, attempt, recovery, AsyncCallers.of(invocation))
                 : recovery.apply(guard.<@Nullable Object>stage(attempt));

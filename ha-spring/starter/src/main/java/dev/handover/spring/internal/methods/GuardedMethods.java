@@ -1,7 +1,7 @@
 package dev.handover.spring.internal.methods;
 
-import dev.handover.guard.GuardAdapters;
-import dev.handover.logging.Loggers;
+import dev.handover.guard.internal.RegistryInternals;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.spring.Guarded;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,7 +34,7 @@ final class GuardedMethods {
     }
 
     void add(BeanFactory beans, Protection.On method, String bean) {
-        GuardAdapters.checkVersion(); // the guard may be built only at its first call
+        RegistryInternals.checkVersion(); // the guard may be built only at its first call
         String name = resolve(beans, method.name(), method, bean);
         byGuard.computeIfAbsent(name, any -> new LinkedHashSet<>()).add(method);
         if (name.startsWith("#") || name.startsWith("@") || name.contains("#{")) {

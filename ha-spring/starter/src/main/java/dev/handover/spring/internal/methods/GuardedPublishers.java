@@ -1,8 +1,8 @@
 package dev.handover.spring.internal.methods;
 
 import dev.handover.guard.Guard;
-import dev.handover.guard.GuardAdapters;
-import dev.handover.guard.ReactiveAttempt;
+import dev.handover.guard.internal.GuardInternals;
+import dev.handover.guard.internal.ReactiveAttempt;
 import java.lang.reflect.Method;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,14 +27,14 @@ final class GuardedPublishers {
                 fallbacks == null
                         ? work
                         : work.onErrorResume(
-                                GuardAdapters::allowsFallback,
+                                GuardInternals::allowsFallback,
                                 failure -> ReactiveMethods.publisher(
                                         method, () -> fallbacks.call(guard, invocation, failure))));
     }
 
     private static Mono<Object> single(Guard guard, Mono<Object> call) {
-        return Mono.create(sink ->
-                GuardAdapters.subscribe(guard, () -> new Single(call.contextWrite(sink.contextView())), result -> {
+        return Mono.create(
+                sink -> guard.internals().subscribe(() -> new Single(call.contextWrite(sink.contextView())), result -> {
                     AtomicBoolean cancelled = new AtomicBoolean();
                     sink.onCancel(() -> {
                         cancelled.set(true);
@@ -53,7 +53,7 @@ final class GuardedPublishers {
     /** Concatenates the attempts, none of which fails, and the failure of the call. Elements are not buffered. */
     private static Flux<Object> stream(Guard guard, Flux<Object> call) {
         return Flux.<Flux<Object>>create(
-                        parts -> GuardAdapters.subscribe(guard, () -> new Many(call, parts::next), result -> {
+                        parts -> guard.internals().subscribe(() -> new Many(call, parts::next), result -> {
                             parts.onCancel(() -> result.cancel(true));
                             result.whenComplete((value, failure) -> {
                                 if (failure != null && !parts.isCancelled()) {
@@ -73,7 +73,7 @@ final class GuardedPublishers {
         }
 
         @Override
-        protected void subscribe(Runnable onElement) {
+        public void subscribe(Runnable onElement) {
             CompletableFuture<?> answer = call.toFuture();
             whenComplete((value, failure) -> answer.cancel(true));
             answer.whenComplete((value, failure) -> {
@@ -96,12 +96,12 @@ final class GuardedPublishers {
         }
 
         @Override
-        protected boolean isStream() {
+        public boolean isStream() {
             return true;
         }
 
         @Override
-        protected void subscribe(Runnable onElement) {
+        public void subscribe(Runnable onElement) {
             Mono<Boolean> givenUp = Mono.create(sink -> whenComplete((value, failure) -> {
                 if (isCancelled()) {
                     sink.success(true);

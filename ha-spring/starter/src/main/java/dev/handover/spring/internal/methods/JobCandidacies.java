@@ -1,6 +1,6 @@
 package dev.handover.spring.internal.methods;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.spring.internal.lifecycle.NodeElections;
 import java.lang.reflect.Method;
 import java.util.ArrayList;

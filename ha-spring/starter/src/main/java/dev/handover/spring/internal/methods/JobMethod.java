@@ -1,7 +1,7 @@
 package dev.handover.spring.internal.methods;
 
 import dev.handover.jobs.internal.Job;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.spring.LeaderOnly;
 import java.lang.reflect.Method;
 import java.time.Duration;

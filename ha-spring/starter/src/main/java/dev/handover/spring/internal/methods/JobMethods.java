@@ -1,7 +1,7 @@
 package dev.handover.spring.internal.methods;
 
 import dev.handover.Registration;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;

@@ -10,7 +10,7 @@ import dev.handover.jobs.internal.Job;
 import dev.handover.jobs.internal.RunResult;
 import dev.handover.jobs.internal.Tick;
 import dev.handover.leadership.Leadership;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.spring.LeaderOnly;
 import dev.handover.spring.internal.lifecycle.InstanceColour;
 import java.lang.reflect.Method;

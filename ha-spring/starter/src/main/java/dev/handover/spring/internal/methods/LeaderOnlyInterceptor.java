@@ -3,7 +3,7 @@ package dev.handover.spring.internal.methods;
 import dev.handover.NotLeaderException;
 import dev.handover.jobs.internal.Job;
 import dev.handover.jobs.internal.JobBoard;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.spring.LeaderOnly;
 import dev.handover.spring.internal.lifecycle.InstanceColour;
 import java.lang.reflect.Array;

@@ -11,7 +11,6 @@ import dev.handover.leadership.LeadershipSource;
 import dev.handover.replication.GroupLeadership;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
-import dev.handover.replication.internal.node.LeadershipInternals;
 import dev.handover.spring.LeaderOnly;
 import dev.handover.spring.internal.lifecycle.ManagedLog;
 import dev.handover.spring.internal.lifecycle.NodeElections;
@@ -194,7 +193,7 @@ public final class LeadershipSources implements DisposableBean {
         if (node == null
                 || running == null
                 || !(source instanceof GroupLeadership group)
-                || !LeadershipInternals.of(group).log().status().self().node().equals(node.id())) {
+                || !group.internals().log().status().self().node().equals(node.id())) {
             JobLeadership plain = JobLeadership.of(
                     name, source, Environment.SYSTEM, isElection && node != null && node.id() != null ? node : null);
             return new Named(
@@ -206,7 +205,7 @@ public final class LeadershipSources implements DisposableBean {
         }
         CompletableFuture<Void> joined = running.joined().copy();
         BooleanSupplier isJoined =
-                () -> node.log(LeadershipInternals.of(group).log().group()).isPresent();
+                () -> node.log(group.internals().log().group()).isPresent();
         return new Named(JobLeadership.of(name, group, node), engine(), terms, joined, () -> {
             if (elections != null && !isJoined.getAsBoolean()) {
                 elections.joinForCall(name);
@@ -227,8 +226,7 @@ public final class LeadershipSources implements DisposableBean {
             return false;
         }
         reports.computeIfAbsent(
-                leadership.name(),
-                name -> LeadershipInternals.of(group).log().onStatus(status -> leadership.jobs.changed()));
+                leadership.name(), name -> group.internals().log().onStatus(status -> leadership.jobs.changed()));
         return true;
     }
 

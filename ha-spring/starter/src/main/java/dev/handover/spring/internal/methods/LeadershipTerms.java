@@ -1,9 +1,9 @@
 package dev.handover.spring.internal.methods;
 
 import dev.handover.Registration;
+import dev.handover.internal.Timers;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
-import dev.handover.timing.Timers;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

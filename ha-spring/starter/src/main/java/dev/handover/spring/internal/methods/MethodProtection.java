@@ -1,6 +1,6 @@
 package dev.handover.spring.internal.methods;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.spring.Epoch;
 import dev.handover.spring.Fenced;
 import dev.handover.spring.Guarded;

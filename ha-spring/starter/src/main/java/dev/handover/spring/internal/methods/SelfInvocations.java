@@ -1,6 +1,6 @@
 package dev.handover.spring.internal.methods;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.handover.spring.internal.properties;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package dev.handover.spring.internal.properties;
 
 import dev.handover.NodeId;
-import dev.handover.replication.voters.Voters;
+import dev.handover.replication.voters.internal.Voters;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordStore;
 import dev.handover.jobs.internal.Job;
 import dev.handover.jobs.internal.JobPlan;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.HaNode;
 import dev.handover.spring.ZooKeeperConnectionDetails;
 import dev.handover.spring.internal.properties.HandoverProperties;

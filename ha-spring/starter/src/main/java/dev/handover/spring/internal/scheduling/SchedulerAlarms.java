@@ -2,7 +2,7 @@ package dev.handover.spring.internal.scheduling;
 
 import dev.handover.Registration;
 import dev.handover.jobs.internal.JobTimer;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.time.ZoneId;
 import java.util.Objects;
 import java.util.concurrent.Future;

@@ -1,6 +1,6 @@
 package dev.handover.spring.internal.web;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.handover.spring.internal.web;
 
 import dev.handover.Registration;
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.shared.internal.adapters.RequestThreads;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;

@@ -1,6 +1,6 @@
 package dev.handover.spring.internal.web;
 
-import dev.handover.logging.Loggers;
+import dev.handover.logging.internal.Loggers;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.springframework.core.Ordered;

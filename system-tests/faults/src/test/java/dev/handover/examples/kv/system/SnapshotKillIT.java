@@ -7,7 +7,7 @@ import dev.handover.Tier;
 import dev.handover.examples.kv.KvCluster;
 import dev.handover.examples.kv.KvNode;
 import dev.handover.examples.kv.RawClient;
-import dev.handover.replication.storage.OfflineLog;
+import dev.handover.replication.storage.internal.OfflineLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

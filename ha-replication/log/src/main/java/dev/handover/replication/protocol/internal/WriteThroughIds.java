@@ -1,0 +1,57 @@
+package dev.handover.replication.protocol.internal;
+
+import dev.handover.Configuration;
+import dev.handover.ReplicaId;
+import java.util.UUID;
+
+/**
+ * Records in a configuration which leaders write through beside other members (L5). It uses ids that are otherwise
+ * random, so the record is part of each compare-and-set, earlier releases can read it, and their proposals erase it.
+ *
+ * <pre>
+ * log id   u32 random, u32 TAG, u64 random   this replica writes through whenever it leads
+ * nonce    u32 count,  u32 TAG, u64 random   the leaders of this many epochs before this one did
+ * </pre>
+ */
+public final class WriteThroughIds {
+    /** Gives an id the version 8. Random ones have the version 4. */
+    private static final int TAG = 0x7774_8001;
+
+    private static final long MAX_EPOCHS = 0xffff_ffffL;
+
+    private WriteThroughIds() {}
+
+    /** Returns the log id of a replica that always writes through. */
+    public static UUID logId(UUID random) {
+        return tagged(random.getMostSignificantBits() >>> Integer.SIZE, random);
+    }
+
+    /** Returns whether the replica writes through whenever it leads. */
+    public static boolean always(ReplicaId replica) {
+        return isTagged(replica.logId());
+    }
+
+    /** Returns whether the leader writes through in this configuration, provided that its archive is the table. */
+    public static boolean appliesTo(Configuration configuration) {
+        return configuration.inSync().size() == 1 || always(configuration.leader());
+    }
+
+    /** Returns the nonce of the configuration that directly follows this one. */
+    public static UUID nonceAfter(Configuration base, long nextEpoch, UUID random) {
+        return always(base.leader()) ? tagged(Math.min(MAX_EPOCHS, nextEpoch - unbrokenSince(base)), random) : random;
+    }
+
+    /** Returns the first epoch from which all earlier leaders have always written through; at most the present one. */
+    public static long unbrokenSince(Configuration configuration) {
+        UUID nonce = configuration.nonce();
+        return configuration.epoch() - (isTagged(nonce) ? nonce.getMostSignificantBits() >>> Integer.SIZE : 0);
+    }
+
+    private static UUID tagged(long number, UUID random) {
+        return new UUID(number << Integer.SIZE | TAG, random.getLeastSignificantBits());
+    }
+
+    private static boolean isTagged(UUID id) {
+        return (int) id.getMostSignificantBits() == TAG;
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * Extension points: the log of a replica on disk, with its identity and state. {@link
+ * dev.handover.replication.storage.internal.LogStore} is the interface, {@link dev.handover.replication.storage.internal.SegmentedLog}
+ * the implementation; {@code docs/internals/formats.md} has the format.
+ */
+@NullMarked
+package dev.handover.replication.storage.internal;
+
+import org.jspecify.annotations.NullMarked;
