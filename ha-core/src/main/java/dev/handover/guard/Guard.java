@@ -2,6 +2,7 @@ package dev.handover.guard;
 
 import dev.handover.FencedException;
 import dev.handover.guard.internal.GuardInternals;
+import dev.handover.guard.internal.ReactiveAttempt;
 import dev.handover.guard.internal.RegistryInternals;
 import io.github.resilience4j.bulkhead.Bulkhead;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -376,7 +378,7 @@ public final class Guard {
      * @hidden
      */
     public GuardInternals internals() {
-        return new AdaptedGuard(this);
+        return new Internals();
     }
 
     Layers layers() {
@@ -401,5 +403,38 @@ public final class Guard {
     @Override
     public String toString() {
         return "Guard[" + layers.name + (layers.breaker == null ? "" : ", " + layers.breaker.getState()) + "]";
+    }
+
+    private final class Internals implements GuardInternals {
+        @Override
+        public void subscribe(Supplier<ReactiveAttempt> attempts, Consumer<CompletableFuture<@Nullable Object>> observer) {
+            Guard.this.<@Nullable Object>asyncCall(attempts).start(observer);
+        }
+
+        @Override
+        public Throwable conventional(Throwable failure) {
+            return layers.conventional(failure);
+        }
+
+        @Override
+        public <T extends @Nullable Object> CompletableFuture<T> recover(
+                CompletableFuture<T> call, Function<Exception, CompletionStage<T>> fallback) {
+            return Fallbacks.recover(layers.shared, call, fallback);
+        }
+
+        @Override
+        public String group() {
+            return layers.group;
+        }
+
+        @Override
+        public long refusedWithoutSwitch() {
+            return layers.refusedOpen.sum();
+        }
+
+        @Override
+        public boolean retriesOnlyIdempotent() {
+            return retry().isPresent() && layers.notCarriedOut == Layers.NO_FAILURE;
+        }
     }
 }

@@ -224,7 +224,7 @@ public final class LeaderElection implements Pausable, AutoCloseable {
      * Runs the task while this candidate leads, on a thread of its own. The task is interrupted when the leadership
      * ends, and does not overlap with the task of another candidate if it returns then. A task that throws is started
      * again with growing pauses. After several failures in a row, another candidate gets the leadership; see {@link
-     * Builder#taskFailuresBeforeHandOver} and {@link LeaderTaskRunner}.
+     * Builder#taskFailuresBeforeHandOver} and {@link LeaderTask}.
      *
      * @return ends the task and waits for it
      */

@@ -19,18 +19,7 @@ import org.slf4j.Logger;
  * end of the leadership the task is interrupted. It is not started for a later epoch before it has returned. A task
  * that returns while the leadership is valid is finished, and is not started again in the same epoch.
  *
- * <p>Once {@link Leadership.Leading#isValid()} has returned false to a run of the task, it stays false for that run. A
- * loop of {@code while (leading.isValid())} then returns, and any other task is interrupted after a second. The task is
- * started again when the leadership is valid.
- *
- * <p>A task that throws an exception or {@link Error} is started again after 100 ms, then after twice the previous
- * pause, up to 30 s. After {@value #DEFAULT_FAILURES_BEFORE_HAND_OVER} failures in a row, the leadership is offered to
- * another candidate ({@link LeadershipSource#handOver}). If there is none, the task is still started here. If the task
- * fails on all candidates, each process waits longer before it hands over again: a minute, then twice as long each time
- * up to an hour. A run that returns normally or lasts longer than 30 s resets the count.
- *
- * <p>A task that calls {@link System#exit} counts as ended, because the call never returns. So a shutdown hook can
- * close the runner, or release the leadership, without waiting.
+ * <p>{@link LeaderTask} has the rules for tasks that throw, or find their leadership invalid.
  */
 public final class LeaderTaskRunner implements AutoCloseable {
     /** Default number of failures in a row after which the leadership is offered to another candidate. */

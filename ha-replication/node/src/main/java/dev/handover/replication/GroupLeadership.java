@@ -9,7 +9,6 @@ import dev.handover.internal.Environment;
 import dev.handover.leadership.LeaderTask;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
-import dev.handover.leadership.internal.LeaderTaskRunner;
 import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.node.LeadershipInternals;
 import dev.handover.replication.internal.replica.LeaderWork;
@@ -178,7 +177,7 @@ public final class GroupLeadership implements LeadershipSource, Environment.Hold
 
     /**
      * Runs the task while this replica leads, on a thread of its own. The task is interrupted when the leadership has
-     * ended or is no longer confirmed. {@link LeaderTaskRunner} says what happens when it throws. Closing the log or
+     * ended or is no longer confirmed. {@link LeaderTask} says what happens when it throws. Closing the log or
      * the node, and {@link HaNode#prepareClose}, end the task first, and wait for it up to {@link
      * HaNode.Builder#drainTimeout} or the {@link #patience}, whichever is longer. Without a patience, a transfer does
      * not wait: close the registration before it, if the next leader's task must begin after this one has ended.

@@ -20,7 +20,6 @@ import dev.handover.archive.internal.reader.Restore;
 import dev.handover.archive.internal.reader.RestoreHistory;
 import dev.handover.archive.internal.reader.RestoreLoss;
 import dev.handover.archive.internal.reader.RestorePlan;
-import dev.handover.archive.internal.reader.RestoreRefusedException;
 import dev.handover.archive.internal.reader.RestoreResult;
 import dev.handover.archive.internal.reader.RestoreTestArchive;
 import dev.handover.coordination.ConfigurationStore;

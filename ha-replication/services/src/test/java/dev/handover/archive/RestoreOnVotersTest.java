@@ -8,7 +8,6 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.archive.internal.reader.Restore;
-import dev.handover.archive.internal.reader.RestoreRefusedException;
 import dev.handover.archive.rehearsal.Rehearsal;
 import dev.handover.archive.rehearsal.RehearsalReport;
 import dev.handover.continuity.Continuity;

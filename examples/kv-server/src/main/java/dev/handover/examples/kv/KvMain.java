@@ -1,6 +1,6 @@
 package dev.handover.examples.kv;
 
-import dev.handover.archive.internal.reader.RestoreRefusedException;
+import dev.handover.archive.RestoreRefusedException;
 import dev.handover.io.internal.IoErrors;
 import dev.handover.logging.internal.Loggers;
 import java.io.IOException;

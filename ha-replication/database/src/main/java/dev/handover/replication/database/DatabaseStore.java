@@ -42,7 +42,6 @@ import javax.sql.DataSource;
 public final class DatabaseStore implements ConfigurationStore, PolledRegisters.Holder, Environment.Holder {
     private static final int MAX_CLUSTER_LENGTH = 64;
 
-    private final DataSource dataSource;
     private final String cluster;
     private final DatabaseRegisters registers;
     private final RegisterGroups groups;
@@ -56,7 +55,7 @@ public final class DatabaseStore implements ConfigurationStore, PolledRegisters.
      * @throws IllegalArgumentException if the name of the cluster is not valid
      */
     public DatabaseStore(DataSource dataSource, String cluster) {
-        this.dataSource = Objects.requireNonNull(dataSource, "dataSource");
+        Objects.requireNonNull(dataSource, "dataSource");
         if (cluster.isEmpty()
                 || cluster.length() > MAX_CLUSTER_LENGTH
                 || cluster.chars().anyMatch(Character::isISOControl)) {

@@ -78,7 +78,7 @@ public interface Transport extends AutoCloseable {
 
     /**
      * Sends as {@link #send(NodeId, Envelope)} does, and reports when the memory of the message can be reused. Commands
-     * share memory, see {@link dev.handover.replication.protocol.internal.PayloadMemory}. A transport that supports this
+     * share memory. A transport that supports this
      * releases it earlier than the garbage collector would.
      *
      * @param copied run once, on any thread, when neither this side nor the receiver needs the message any more, for

@@ -4,6 +4,7 @@ import dev.handover.GroupId;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.RestoreProgress;
+import dev.handover.archive.RestoreRefusedException;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Range;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;

@@ -5,6 +5,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveStore;
+import dev.handover.archive.RestoreRefusedException;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.DamagedObjectException;

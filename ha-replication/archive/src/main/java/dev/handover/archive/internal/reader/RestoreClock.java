@@ -1,5 +1,6 @@
 package dev.handover.archive.internal.reader;
 
+import dev.handover.archive.RestoreRefusedException;
 import dev.handover.archive.internal.format.ArchiveHeader;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.DamagedObjectException;

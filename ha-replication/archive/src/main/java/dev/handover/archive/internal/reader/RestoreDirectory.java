@@ -1,6 +1,7 @@
 package dev.handover.archive.internal.reader;
 
 import dev.handover.GroupId;
+import dev.handover.archive.RestoreRefusedException;
 import dev.handover.archive.internal.store.ForeignFiles;
 import dev.handover.io.internal.FileSystemRules;
 import dev.handover.io.internal.ProcessLock;

@@ -3,6 +3,7 @@ package dev.handover.archive.internal.reader;
 import dev.handover.GroupId;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveStore;
+import dev.handover.archive.RestoreRefusedException;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ObjectReader;

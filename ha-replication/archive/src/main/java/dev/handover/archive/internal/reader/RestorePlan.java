@@ -5,6 +5,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.archive.RestoreProgress;
+import dev.handover.archive.RestoreRefusedException;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.internal.SpareSetting;

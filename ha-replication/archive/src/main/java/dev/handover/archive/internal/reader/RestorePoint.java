@@ -1,6 +1,7 @@
 package dev.handover.archive.internal.reader;
 
 import dev.handover.GroupId;
+import dev.handover.archive.RestoreRefusedException;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Range;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;

@@ -18,7 +18,7 @@ public interface ProfileHost extends Expiring {
      * What does not change while a node runs.
      *
      * @param reserveBytes free space below which the node accepts no commands
-     * @see Profile
+     * @see dev.handover.continuity.Profile
      */
     record Setup(
             NodeId node,

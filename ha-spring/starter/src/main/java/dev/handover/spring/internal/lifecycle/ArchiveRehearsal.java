@@ -1,7 +1,7 @@
 package dev.handover.spring.internal.lifecycle;
 
 import dev.handover.archive.ArchiveSettings;
-import dev.handover.archive.internal.reader.RestoreRefusedException;
+import dev.handover.archive.RestoreRefusedException;
 import dev.handover.archive.rehearsal.Rehearsal;
 import dev.handover.archive.rehearsal.RehearsalReport;
 import dev.handover.coordination.ConfigurationStore;

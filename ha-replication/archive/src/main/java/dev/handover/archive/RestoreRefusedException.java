@@ -1,4 +1,4 @@
-package dev.handover.archive.internal.reader;
+package dev.handover.archive;
 
 /**
  * Thrown when a requested restore is not possible or not allowed. Nothing was changed. The message contains the reason
@@ -7,11 +7,11 @@ package dev.handover.archive.internal.reader;
 public final class RestoreRefusedException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    RestoreRefusedException(String message) {
+    public RestoreRefusedException(String message) {
         super(message);
     }
 
-    RestoreRefusedException(String message, Throwable cause) {
+    public RestoreRefusedException(String message, Throwable cause) {
         super(message, cause);
     }
 }
