@@ -554,7 +554,7 @@
               </group>
               <group>
                 <title>Operations</title>
-                <packages>dev.handover.archive:dev.handover.archive.s3:dev.handover.continuity:dev.handover.event:dev.handover.metrics:dev.handover.netty.ops:dev.handover.ops:dev.handover.replication.admin:dev.handover.replication.protocol:dev.handover.replication.recovery</packages>
+                <packages>dev.handover.archive:dev.handover.archive.s3:dev.handover.continuity:dev.handover.event:dev.handover.evidence:dev.handover.metrics:dev.handover.netty.ops:dev.handover.ops:dev.handover.replication.admin:dev.handover.replication.protocol:dev.handover.replication.recovery</packages>
               </group>
               <group>
                 <title>Extension points</title>

@@ -407,7 +407,8 @@ public final class Guard {
 
     private final class Internals implements GuardInternals {
         @Override
-        public void subscribe(Supplier<ReactiveAttempt> attempts, Consumer<CompletableFuture<@Nullable Object>> observer) {
+        public void subscribe(
+                Supplier<ReactiveAttempt> attempts, Consumer<CompletableFuture<@Nullable Object>> observer) {
             Guard.this.<@Nullable Object>asyncCall(attempts).start(observer);
         }
 

@@ -1,7 +1,7 @@
 package dev.handover.election;
 
+import dev.handover.evidence.EvidenceSigner;
 import dev.handover.evidence.internal.Checkpoint;
-import dev.handover.evidence.internal.EvidenceSigner;
 import dev.handover.evidence.internal.RecordFile;
 import dev.handover.evidence.internal.SignedCheckpoint;
 import dev.handover.io.internal.FileSystemRules;

@@ -5,7 +5,7 @@ import dev.handover.election.zookeeper.ZooKeeperAccess;
 import dev.handover.election.zookeeper.ZooKeeperTls;
 import dev.handover.election.zookeeper.internal.ConnectStrings;
 import dev.handover.election.zookeeper.internal.CuratorSettings;
-import dev.handover.evidence.internal.EvidenceSigner;
+import dev.handover.evidence.EvidenceSigner;
 import dev.handover.io.internal.Addresses;
 import dev.handover.leadership.LeaderTask;
 import dev.handover.leadership.Leadership;

@@ -1,5 +1,6 @@
 package dev.handover.evidence.internal;
 
+import dev.handover.evidence.EvidenceSigner;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

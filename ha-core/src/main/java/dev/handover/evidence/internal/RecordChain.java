@@ -1,5 +1,6 @@
 package dev.handover.evidence.internal;
 
+import dev.handover.evidence.EvidenceSigner;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

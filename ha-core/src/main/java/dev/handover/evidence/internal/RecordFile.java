@@ -1,5 +1,6 @@
 package dev.handover.evidence.internal;
 
+import dev.handover.evidence.EvidenceSigner;
 import dev.handover.internal.Environment;
 import dev.handover.io.internal.ProcessLock;
 import dev.handover.io.internal.WholeFile;

@@ -1,5 +1,6 @@
 package dev.handover.evidence.internal;
 
+import dev.handover.evidence.EvidenceSigner;
 import java.io.ByteArrayOutputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

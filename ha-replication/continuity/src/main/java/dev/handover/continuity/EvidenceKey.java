@@ -1,6 +1,6 @@
 package dev.handover.continuity;
 
-import dev.handover.evidence.internal.EvidenceSigner;
+import dev.handover.evidence.EvidenceSigner;
 import dev.handover.evidence.internal.SignedCheckpoint;
 import dev.handover.io.internal.IoErrors;
 import dev.handover.io.internal.TextFiles;

@@ -1,5 +1,5 @@
 /**
- * Internal: the core of the replicated log. {@link dev.handover.replication.protocol.internal.ReplicaProtocol} receives events
+ * Internal: the core of the replicated log. {@code ReplicaProtocol} receives events
  * and returns effects. This package uses no thread, clock, socket, file, logger or source of randomness, so the same
  * code runs in production and in the simulator. {@code docs/internals/protocol.md} has its rules.
  *

@@ -32,7 +32,7 @@
  */
 /**
  * Internal: the link between two sites. The configuration of a following site names the replica {@code other-site} as
- * leader, and a {@link dev.handover.replication.site.internal.SiteLink} plays that leader towards each protocol core. Like the
+ * leader, and a {@code SiteLink} plays that leader towards each protocol core. Like the
  * core, the link has no clock, thread or socket of its own.
  */
 @NullMarked

@@ -1,6 +1,6 @@
 /**
- * Extension points: the log of a replica on disk, with its identity and state. {@link
- * dev.handover.replication.storage.internal.LogStore} is the interface, {@link dev.handover.replication.storage.internal.SegmentedLog}
+ * Extension points: the log of a replica on disk, with its identity and state. {@code
+ * LogStore} is the interface, {@code SegmentedLog}
  * the implementation; {@code docs/internals/formats.md} has the format.
  */
 @NullMarked

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a node reports to another one about its speed, five times a second while its groups are in use. It is the
- * content of {@link dev.handover.replication.protocol.internal.Message.Timings}. Later releases may append fields and use more
+ * content of {@code Message.Timings}. Later releases may append fields and use more
  * flags; both are ignored.
  *
  * <pre>

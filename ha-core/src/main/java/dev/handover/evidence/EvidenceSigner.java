@@ -1,4 +1,4 @@
-package dev.handover.evidence.internal;
+package dev.handover.evidence;
 
 import java.security.PublicKey;
 
