@@ -137,16 +137,13 @@ final class Checks {
         return problems;
     }
 
-    /**
-     * Participants whose report has not changed for that long in this step. An earlier release writes none while it has
-     * no requests.
-     */
+    /** Participants whose report has not changed for that long in this step. */
     static List<NodeId> silent(Switching current, Evidence evidence, Duration time) {
         return current.participants().keySet().stream()
                 .filter(node -> {
                     InstanceReport report = evidence.reports().get(node);
                     long age = Math.min(evidence.inStepNanos(), evidence.ages().getOrDefault(node, 0L));
-                    return report == null || (report.vitals() != null && age > time.toNanos());
+                    return report == null || age > time.toNanos();
                 })
                 .toList();
     }
@@ -156,19 +153,13 @@ final class Checks {
         return current.participants().keySet().stream()
                 .filter(node -> {
                     InstanceReport report = evidence.reports().get(node);
-                    if (report == null || !report.takesPartIn(current) || report.since() == null) {
-                        return true;
-                    }
-                    InstanceReport.Vitals vitals = report.vitals();
-                    return vitals != null
-                            && vitals.bakedMillis() < current.plan().bakeTime().toMillis();
+                    return report == null
+                            || !report.takesPartIn(current)
+                            || report.since() == null
+                            || report.vitals().bakedMillis()
+                                    < current.plan().bakeTime().toMillis();
                 })
                 .toList();
-    }
-
-    /** Participants that are not ready during the bake time. An earlier release only checks that before. */
-    static List<String> unready(Switching current, Evidence evidence) {
-        return failed(current, evidence, report -> report.vitals() == null ? InstanceReport.Task.NONE : report.gate());
     }
 
     /** Returns the operations that the new version leaves unanswered, and that were not slow in the old one. */

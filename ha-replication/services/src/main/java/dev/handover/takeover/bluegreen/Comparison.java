@@ -3,7 +3,6 @@ package dev.handover.takeover.bluegreen;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.logging.internal.Passwords;
 import dev.handover.replication.internal.colours.ReleaseView;
-import dev.handover.takeover.bluegreen.Difference.Strength;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Finding;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Verdict;
 import java.time.Duration;
@@ -35,9 +34,6 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
     private static final int COLD_OCTAVES = 2;
 
     Finding judge() {
-        if (analysis instanceof DefaultAnalysis settings && hasEarlierRelease()) {
-            return new Comparison(settings.thresholds(), current, evidence).judge();
-        }
         Duration baked = Duration.ofNanos(evidence.inStepNanos());
         Signals old = signals(current.from());
         Signals fresh = signals(current.to());
@@ -64,12 +60,6 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
     private Difference breakers() {
         Map<String, Long> old = episodes(current.from());
         Map<String, Long> fresh = episodes(current.to());
-        int before = sum(current.from(), InstanceReport::before).openBreakers();
-        int since = sum(current.to(), InstanceReport::since).openBreakers();
-        if ((before > 0 && old.isEmpty()) || (since > 0 && fresh.isEmpty())) { // an earlier release only counts
-            return Difference.of(
-                    since > before ? Strength.LASTING : Strength.NONE, "more open breakers", before, since);
-        }
         Duration timeout = current.plan().timeout(SwitchStep.BAKE);
         return fresh.entrySet().stream()
                 .filter(episode -> !old.containsKey(episode.getKey()))
@@ -89,11 +79,6 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
         return reports(current.from()).anyMatch(report -> report.finishing().delays(signal));
     }
 
-    private boolean hasEarlierRelease() {
-        return Stream.concat(reports(current.from()), reports(current.to()))
-                .anyMatch(report -> report.since() != null && report.signals().service() == null);
-    }
-
     /** Returns whether requests were steady, and none has ended in the new version for a long time. */
     boolean isStalled() {
         Signals fresh = signals(current.to());
@@ -104,8 +89,7 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
                 .reduce(-1, Math::max);
         Duration silent = reported()
                 .minusNanos((latest + 1) * Slice.nanosIn(current.plan().bakeTime()));
-        return fresh.service() != null
-                && silent.compareTo(Variation.LONG) >= 0
+        return silent.compareTo(Variation.LONG) >= 0
                 && signals(current.from()).requests().variation().isDueWithin(silent);
     }
 
@@ -184,9 +168,7 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
     /** Returns how much of the bake time the reports of the new version cover. */
     private Duration reported() {
         return Duration.ofMillis(reports(current.to())
-                .mapToLong(report -> report.vitals() == null
-                        ? evidence.inStepNanos() / 1_000_000
-                        : report.vitals().bakedMillis())
+                .mapToLong(report -> report.vitals().bakedMillis())
                 .max()
                 .orElse(0));
     }

@@ -16,15 +16,10 @@ record DefaultAnalysis(@Nullable Long minRequests, Duration slack) implements Sw
 
     @Override
     public Finding judge(TrafficSample before, TrafficSample since, Duration baked) {
-        ThresholdAnalysis limits = thresholds().withMinRequests(minRequests == null ? 0 : minRequests);
+        ThresholdAnalysis limits =
+                ThresholdAnalysis.defaults().withSlack(slack).withMinRequests(minRequests == null ? 0 : minRequests);
         return since.requests() < Math.max(1, limits.minRequests())
                 ? limits.judgeRequests(before, since)
                 : new Finding(Verdict.PASS, "not found worse; before: " + before + "; since: " + since);
-    }
-
-    /** Returns the analysis for the reports of an earlier release, which have no slices. */
-    ThresholdAnalysis thresholds() {
-        ThresholdAnalysis limits = ThresholdAnalysis.defaults().withSlack(slack);
-        return minRequests == null ? limits : limits.withMinRequests(minRequests);
     }
 }

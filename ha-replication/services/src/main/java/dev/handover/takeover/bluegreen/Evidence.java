@@ -95,10 +95,9 @@ record Evidence(
         return all;
     }
 
-    /** A node of another service or of an earlier release keeps a group that the service does not name. */
+    /** A node of another service keeps a group that the service does not name. */
     private boolean followsColour(@Nullable NodeId leader) {
-        InstanceReport report = leader == null ? null : reports.get(leader);
-        return leader == null || (report != null && report.vitals() != null);
+        return leader == null || reports.containsKey(leader);
     }
 
     /** Returns the versions of the instances of a colour that are in sync. */
@@ -127,7 +126,7 @@ record Evidence(
 
     boolean refusesTraffic(NodeId node) {
         InstanceReport report = reports.get(node);
-        return report != null && report.vitals() != null && report.vitals().refuses();
+        return report != null && report.vitals().refuses();
     }
 
     boolean isOf(NodeId node, String colour) {

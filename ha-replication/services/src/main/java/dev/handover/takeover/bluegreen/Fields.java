@@ -77,6 +77,10 @@ final class Fields {
         return put(key, joined);
     }
 
+    boolean isTrue(String key) {
+        return Boolean.parseBoolean(text(key, ""));
+    }
+
     boolean has(String key) {
         return values.containsKey(key);
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * What an instance reports about itself, in a record that only it writes.
  *
  * @param process random id that differs with every start
- * @param version with the build, see {@link Release}, so that earlier releases store both
+ * @param version with the build, see {@link Release}
  * @param featureLevel highest level that it supports
  * @param switchId the switch in which it takes part; null if none. The following values are about that switch
  * @param applied what it has applied of each group, while the switch is prepared
@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * @param drain result of its drain
  * @param before its traffic before the switch
  * @param since its traffic since the beginning of the bake time
- * @param vitals null if an earlier release has written the report
  */
 record InstanceReport(
         NodeId node,
@@ -43,7 +42,7 @@ record InstanceReport(
         Task drain,
         @Nullable TrafficSample before,
         @Nullable TrafficSample since,
-        @Nullable Vitals vitals) {
+        Vitals vitals) {
     private static final int FORMAT = 1;
 
     /** Progress of a task. */
@@ -92,7 +91,6 @@ record InstanceReport(
      * @param bakedMillis how much of the bake time {@code since} covers
      * @param refuses whether the application takes no requests
      * @param overdue operations that hang in the new version, or that were slow in the old one before the switch
-     * @param standby null if an earlier release has written the report
      * @param breakers the lengths of the {@link BreakerEpisodes}: in the new version now, in the old one at the switch
      */
     record Vitals(
@@ -101,10 +99,13 @@ record InstanceReport(
             long bakedMillis,
             boolean refuses,
             List<String> overdue,
-            @Nullable Standby standby,
+            Standby standby,
             Signals signals,
             FinishingRuns finishing,
-            Map<String, Long> breakers) {}
+            Map<String, Long> breakers) {
+        static final Vitals NONE =
+                new Vitals("", false, 0, false, List.of(), Standby.UNKNOWN, Signals.NONE, FinishingRuns.NONE, Map.of());
+    }
 
     /**
      * Whether an operator can go back to the instance.
@@ -116,17 +117,14 @@ record InstanceReport(
     record Standby(String notReady, boolean drained, boolean wasLive) {
         static final String NOT_ASKED = "its readiness is not known yet";
 
-        static @Nullable Standby decode(Fields from) {
-            return from.has("notReady")
-                    ? new Standby(
-                            from.text("notReady"),
-                            Boolean.parseBoolean(from.text("drained")),
-                            Boolean.parseBoolean(from.text("wasLive")))
-                    : null;
+        static final Standby UNKNOWN = new Standby(NOT_ASKED, false, false);
+
+        static Standby decode(Fields from) {
+            return new Standby(from.text("notReady", NOT_ASKED), from.isTrue("drained"), from.isTrue("wasLive"));
         }
     }
 
-    /** Creates a report without vitals. */
+    /** Creates a report whose vitals are added {@linkplain #with later}. */
     InstanceReport(
             NodeId node,
             UUID process,
@@ -140,7 +138,20 @@ record InstanceReport(
             Task drain,
             @Nullable TrafficSample before,
             @Nullable TrafficSample since) {
-        this(node, process, colour, version, featureLevel, switchId, applied, warm, gate, drain, before, since, null);
+        this(
+                node,
+                process,
+                colour,
+                version,
+                featureLevel,
+                switchId,
+                applied,
+                warm,
+                gate,
+                drain,
+                before,
+                since,
+                Vitals.NONE);
     }
 
     InstanceReport {
@@ -175,40 +186,32 @@ record InstanceReport(
 
     /** Returns why the instance cannot serve; empty if it reports no reason. */
     String unfit() {
-        return vitals == null ? "" : vitals.unfit();
+        return vitals.unfit();
     }
 
     FinishingRuns finishing() {
-        return vitals == null ? FinishingRuns.NONE : vitals.finishing();
+        return vitals.finishing();
     }
 
     Signals signals() {
-        return vitals == null ? Signals.NONE : vitals.signals();
+        return vitals.signals();
     }
 
     /** Returns whether the instance could become live without an operator. */
     boolean isAvailable() {
-        return vitals != null && vitals.ready();
+        return vitals.ready();
     }
 
-    /** An earlier release does not say why it is not available, so it gets a warm-up after any drain. */
     Standby standby() {
-        Standby reported = vitals == null ? null : vitals.standby();
-        if (reported != null) {
-            return reported;
-        }
-        return new Standby(
-                vitals != null && vitals.refuses() ? "it refuses traffic" : "",
-                !isAvailable() && before != null,
-                before != null);
+        return vitals.standby();
     }
 
     List<String> overdue() {
-        return vitals == null ? List.of() : vitals.overdue();
+        return vitals.overdue();
     }
 
     Map<String, Long> breakers() {
-        return vitals == null ? Map.of() : vitals.breakers();
+        return vitals.breakers();
     }
 
     boolean takesPartIn(Switching current) {
@@ -228,25 +231,22 @@ record InstanceReport(
                 .put("drain", drain.encode())
                 .put("before", before == null ? null : before.encode())
                 .put("since", since == null ? null : since.encode());
-        if (vitals != null) {
-            fields.put("unfit", vitals.unfit()).put("ready", vitals.ready()).put("bakedMillis", vitals.bakedMillis());
-            fields.put("refuses", vitals.refuses()).putAll("overdue", vitals.overdue());
-            vitals.signals().encode(fields);
-            vitals.finishing().encode(fields);
-            Standby standby = vitals.standby();
-            if (standby != null) {
-                fields.put("notReady", standby.notReady())
-                        .put("drained", standby.drained())
-                        .put("wasLive", standby.wasLive());
-            }
+        fields.put("unfit", unfit()).put("ready", isAvailable()).put("bakedMillis", vitals.bakedMillis());
+        fields.put("refuses", vitals.refuses()).putAll("overdue", overdue());
+        fields.put("notReady", standby().notReady())
+                .put("drained", standby().drained())
+                .put("wasLive", standby().wasLive());
+        // Preview 12 judges only by thresholds if a report of the bake time lacks the signals, even empty ones.
+        if (since != null || !signals().equals(Signals.NONE)) {
+            signals().encode(fields);
         }
+        finishing().encode(fields);
         breakers().forEach((name, millis) -> fields.put("breaker." + URLEncoder.encode(name, UTF_8), millis));
         applied.forEach((group, index) -> fields.put("applied." + group, index));
         return fields.encode();
     }
 
-    /**
-     * Decodes a report.
+    /** Decodes a report. It can outlive its instance, and those of early previews lack some or all vitals.
      *
      * @throws IllegalArgumentException if it is invalid; the message contains the content
      */
@@ -273,17 +273,15 @@ record InstanceReport(
                 Task.decode(fields.text("drain")),
                 fields.has("before") ? TrafficSample.decode(fields.text("before")) : null,
                 fields.has("since") ? TrafficSample.decode(fields.text("since")) : null,
-                fields.has("unfit")
-                        ? new Vitals(
-                                fields.text("unfit"),
-                                Boolean.parseBoolean(fields.text("ready")),
-                                fields.number("bakedMillis"),
-                                fields.has("refuses") && Boolean.parseBoolean(fields.text("refuses")),
-                                fields.parts("overdue"),
-                                Standby.decode(fields),
-                                Signals.decode(fields),
-                                FinishingRuns.decode(fields),
-                                breakers)
-                        : null);
+                new Vitals(
+                        fields.text("unfit", ""),
+                        fields.isTrue("ready"),
+                        Long.parseLong(fields.text("bakedMillis", "0")),
+                        fields.isTrue("refuses"),
+                        fields.parts("overdue"),
+                        Standby.decode(fields),
+                        Signals.decode(fields),
+                        FinishingRuns.decode(fields),
+                        breakers));
     }
 }

@@ -70,11 +70,10 @@ record Reconciler(String service, String colour, String version, boolean takesOv
         Release wanted = versions.wanted();
         Release serving = evidence.running(record.live());
         Duration ready = observed.wantedReadyFor();
-        // A report can outlive its instance, so others decide only for an earlier release, which does not return by
-        // itself.
-        boolean decides = wanted.includes(colour, version) ? observed.available() : !Release.hasBuild(wanted.version());
+        // A report can outlive its instance, so only an instance of the wanted version decides.
         if (ready == null
-                || !decides
+                || !wanted.includes(colour, version)
+                || !observed.available()
                 || !evidence.versionsOf(wanted.colour()).stream()
                         .allMatch(one -> wanted.includes(wanted.colour(), one))) {
             return null;

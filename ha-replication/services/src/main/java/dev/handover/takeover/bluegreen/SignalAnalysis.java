@@ -107,7 +107,7 @@ final class SignalAnalysis {
 
     /** Returns whether the signal has run often enough for a verdict. */
     boolean hasRunEnough(String signal) {
-        return Signals.isJob(signal) || fresh.service() == null
+        return Signals.isJob(signal)
                 ? fresh.since(signal).served() > 0
                 : fresh.slices(signal).stream()
                                 .filter(slice -> slice.outcomes().admitted() > 0)

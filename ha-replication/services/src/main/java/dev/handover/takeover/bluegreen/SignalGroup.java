@@ -141,9 +141,8 @@ final class SignalGroup {
                 errors(one, true).withoutSharedTrouble(allErrors),
                 errorMargin,
                 oldTrials);
-        // Work that has only failed may have no time for a series, and an earlier release reports none.
-        boolean byTotal = fresh.service() == null
-                || (since.served() == 0 && (Signals.isJob(signal) || since.failed() >= Variation.SEVERAL));
+        // Work that has only failed may have no time for a series.
+        boolean byTotal = since.served() == 0 && (Signals.isJob(signal) || since.failed() >= Variation.SEVERAL);
         Point total = failures(signal, since, false);
         boolean isBeyondChance = total.logLikelihoodRatio(oldTrials) > minLogLikelihood
                 || (Signals.isJob(signal) && since.served() == 0 && total.expected() == 0);

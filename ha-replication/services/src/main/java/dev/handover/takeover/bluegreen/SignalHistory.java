@@ -159,10 +159,6 @@ final class SignalHistory {
     /** @param active number of slices of the last minute in which the service had requests */
     Baseline baseline(long now, int active) {
         List<Past> minute = lastMinute(now);
-        int activity = 0;
-        for (Past slice : minute) {
-            activity |= slice.outcomes.served() == 0 ? 0 : 1 << (int) (6 * (now - slice.endNanos) / MINUTE.toNanos());
-        }
         // After lasting failures, earlier successes no longer describe the old version.
         List<Past> broken = past.stream()
                 .takeWhile(slice -> slice.outcomes.served() == 0)
@@ -179,7 +175,6 @@ final class SignalHistory {
                         perMinute(minute, active, Outcomes::refused),
                         perMinute(minute, active, Outcomes::failed)),
                 latest,
-                activity,
                 Variation.of(
                         past.stream().map(slice -> slice.at(0)).toList(),
                         latest.served() < Variation.SEVERAL

@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What an instance reports about each route, listener and job during a switch.
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param age number of requests that this process has served, as far as {@link EarlyLatencies} counts them
  * @param early latencies of the old process at each stage of its life
  * @param slices the latest slices of the new version
- * @param service null if an earlier release has reported, which has no slices
  * @param unobserved listeners that can reject a message without the monitor seeing it
  */
 record Signals(
@@ -30,9 +28,10 @@ record Signals(
         long age,
         List<TrafficSample> early,
         Map<String, List<Slice>> slices,
-        @Nullable Service service,
+        Service requests,
         Set<String> unobserved) {
-    static final Signals NONE = new Signals(Map.of(), 0, Map.of(), List.of(), 0, List.of(), Map.of(), null, Set.of());
+    static final Signals NONE =
+            new Signals(Map.of(), 0, Map.of(), List.of(), 0, List.of(), Map.of(), Service.NONE, Set.of());
     static final String LISTENER = "listener ";
     static final String JOB = "job ";
     /** The duration of a run is divided by this, so that the buckets reach two days. Bucket 0 is "not timed". */
@@ -54,17 +53,12 @@ record Signals(
      *
      * @param minute the last minute, without bursts
      * @param latest the whole history
-     * @param activity one bit for each ten seconds of the minute with a success; only earlier releases read it
      */
-    record Baseline(Outcomes minute, Outcomes latest, int activity, Variation variation) {
-        static final Baseline NONE = new Baseline(Outcomes.NONE, Outcomes.NONE, 0, Variation.UNKNOWN);
+    record Baseline(Outcomes minute, Outcomes latest, Variation variation) {
+        static final Baseline NONE = new Baseline(Outcomes.NONE, Outcomes.NONE, Variation.UNKNOWN);
 
         Baseline plus(Baseline other) {
-            return new Baseline(
-                    minute.plus(other.minute),
-                    latest.plus(other.latest),
-                    activity | other.activity,
-                    variation.plus(other.variation));
+            return new Baseline(minute.plus(other.minute), latest.plus(other.latest), variation.plus(other.variation));
         }
     }
 
@@ -96,10 +90,6 @@ record Signals(
                     Math.max(longestOutageMillis, other.longestOutageMillis),
                     Math.max(outageMillis, other.outageMillis));
         }
-    }
-
-    Service requests() {
-        return service == null ? Service.NONE : service;
     }
 
     List<Slice> slices(String signal) {
@@ -171,23 +161,18 @@ record Signals(
                 Math.max(age, other.age),
                 age > other.age ? early : other.early,
                 both,
-                service == null ? other.service : service.plus(other.requests()),
+                requests.plus(other.requests),
                 allUnobserved);
     }
 
     void encode(Fields into) {
-        if (equals(NONE)) {
-            return;
-        }
         into.put("signals.beforeMillis", beforeMillis).put("signals.age", age).putAll("signals.ignored", ignored);
         into.putAll("signals.early", early.stream().map(TrafficSample::encode).toList());
-        if (service != null) {
-            into.put("signals.variation", service.variation.encode())
-                    .put("signals.failing", service.failing)
-                    .put("signals.longestOutage", service.longestOutageMillis)
-                    .put("signals.outage", service.outageMillis)
-                    .putAll("signals.cold", service.warmUpBuckets);
-        }
+        into.put("signals.variation", requests.variation.encode())
+                .put("signals.failing", requests.failing)
+                .put("signals.longestOutage", requests.longestOutageMillis)
+                .put("signals.outage", requests.outageMillis)
+                .putAll("signals.cold", requests.warmUpBuckets);
         Set<String> names = new TreeSet<>(before.keySet());
         names.addAll(since.keySet());
         int number = 0;
@@ -202,7 +187,7 @@ record Signals(
                             "|",
                             old.minute.encode(),
                             old.latest.encode(),
-                            String.valueOf(old.activity),
+                            "0", // unused, but preview 12 expects five parts
                             since(name).encode(),
                             name));
         }
@@ -226,7 +211,6 @@ record Signals(
                     new Baseline(
                             Outcomes.decode(parts[0]),
                             Outcomes.decode(parts[1]),
-                            Integer.parseInt(parts[2]),
                             Variation.decode(from.text("variation." + number, ""))));
             slices.put(parts[4], Slice.decode(from.text("slices." + number, "")));
             since.put(parts[4], Outcomes.decode(parts[3]));
@@ -245,16 +229,14 @@ record Signals(
                 from.number("signals.age"),
                 from.parts("signals.early").stream().map(TrafficSample::decode).toList(),
                 slices,
-                from.has("signals.variation")
-                        ? new Service(
-                                Variation.decode(from.text("signals.variation")),
-                                Boolean.parseBoolean(from.text("signals.failing")),
-                                from.parts("signals.cold").stream()
-                                        .map(Integer::valueOf)
-                                        .toList(),
-                                Long.parseLong(from.text("signals.longestOutage", "0")),
-                                Long.parseLong(from.text("signals.outage", "0")))
-                        : null,
+                new Service(
+                        Variation.decode(from.text("signals.variation", "")),
+                        from.isTrue("signals.failing"),
+                        from.parts("signals.cold").stream()
+                                .map(Integer::valueOf)
+                                .toList(),
+                        Long.parseLong(from.text("signals.longestOutage", "0")),
+                        Long.parseLong(from.text("signals.outage", "0"))),
                 unobserved);
     }
 }

@@ -196,7 +196,7 @@ final class SwitchCore {
             if (!silent.isEmpty()) {
                 return back(silent + " have not reported for " + STALE.toSeconds() + " s");
             }
-            List<String> unready = Checks.unready(current, evidence);
+            List<String> unready = Checks.failed(current, evidence, InstanceReport::gate);
             if (!unready.isEmpty()) {
                 return back("no longer ready: " + words(unready));
             }
@@ -452,8 +452,7 @@ final class SwitchCore {
         if (!evidence.groups().isEmpty()) {
             order.addAll(evidence.groups().get(0).inSync());
         }
-        // An earlier release would treat an order as a trial.
-        String first = current.trial() || !Release.hasBuild(current.toVersion()) ? current.from() : current.to();
+        String first = current.trial() ? current.from() : current.to();
         order.sort((one, other) -> {
             int byColour = Boolean.compare(evidence.isOf(other, first), evidence.isOf(one, first));
             return byColour != 0 ? byColour : one.compareTo(other);

@@ -134,6 +134,16 @@ final class SwitchRehearsal {
                 task,
                 task,
                 traffic,
-                traffic);
+                traffic,
+                new InstanceReport.Vitals(
+                        "",
+                        true,
+                        PLAN.bakeTime().toMillis(),
+                        false,
+                        List.of(),
+                        InstanceReport.Standby.UNKNOWN,
+                        Signals.NONE,
+                        FinishingRuns.NONE,
+                        Map.of()));
     }
 }

@@ -46,7 +46,7 @@ record Switching(
         participants = Collections.unmodifiableSortedMap(new TreeMap<>(participants));
     }
 
-    /** Returns a switch without a trial. It uses the same steps, because earlier releases know no others. */
+    /** Returns a switch without a trial. */
     static Switching direct(Release from, Release to, String why, Evidence evidence) {
         return new Switching(
                 evidence.ids().get(),

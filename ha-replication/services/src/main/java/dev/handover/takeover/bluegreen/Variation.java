@@ -110,7 +110,7 @@ record Variation(
                 .collect(Collectors.joining(" "));
     }
 
-    /** An earlier release reports an empty text. */
+    /** The text is empty for a signal without a history. */
     static Variation decode(String text) {
         if (text.isEmpty()) {
             return UNKNOWN;

@@ -19,10 +19,10 @@ public record SwitchRequest(UUID id, State state, String text) {
     public static final String NOT_DEPLOYED = "wait until it is in sync";
     /** Precedes the reason of a refusal that ends when a deployment is complete. */
     public static final String DEPLOYING = "the deployment is not complete: ";
-    /** Precedes the number of instances that a deployment must have. Earlier releases take the word for an id. */
+    /** Precedes the number of instances that a deployment must have. */
     public static final String INSTANCES = "instances=";
 
-    /** Those before {@code TAKEN} are requests that wait for an instance. Earlier releases ignore unknown ones. */
+    /** Those before {@code TAKEN} are requests that wait for an instance. Instances ignore unknown ones. */
     public enum State {
         STATUS,
         SWITCH,

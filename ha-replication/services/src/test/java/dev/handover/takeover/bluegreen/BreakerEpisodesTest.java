@@ -54,12 +54,4 @@ class BreakerEpisodesTest {
 
         assertThat(play().verdict()).isEqualTo(Verdict.FAIL);
     }
-
-    @ParameterizedTest
-    @CsvSource({"blue,-5,999,PASS", "blue,5,999,FAIL", "green,5,999,FAIL", "green,58,62,PASS"})
-    void shouldCompareTheCountsOfAnEarlierRelease(String colour, int from, int until, Verdict verdict) {
-        played.onlyCounts = colour;
-
-        assertThat(play(second -> second >= from && second <= until).verdict()).isEqualTo(verdict);
-    }
 }

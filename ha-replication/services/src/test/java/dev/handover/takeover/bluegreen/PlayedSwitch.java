@@ -30,8 +30,6 @@ final class PlayedSwitch {
     FinishingRuns finishing = FinishingRuns.NONE;
     /** The breakers that are open in each second. */
     IntFunction<Set<String>> openBreakers = at -> Set.of();
-    /** The colour that reports only the number of its open breakers, as earlier releases do. */
-    String onlyCounts = "";
     /** Time since the switch. The new version gets the work from 1 on. */
     int second;
 
@@ -108,9 +106,9 @@ final class PlayedSwitch {
                         second * 1000L,
                         false,
                         List.of(),
-                        null,
+                        InstanceReport.Standby.UNKNOWN,
                         monitor.signalsSinceMark(baseline, List.of()),
                         monitor == old ? finishing : FinishingRuns.NONE,
-                        colour.equals(onlyCounts) ? Map.of() : breakers));
+                        breakers));
     }
 }

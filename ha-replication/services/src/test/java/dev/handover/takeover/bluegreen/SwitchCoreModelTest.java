@@ -335,6 +335,17 @@ class SwitchCoreModelTest {
                 world.version(), world.record(), alive, leader, greenProcess, deaths, warmUpFails, world.proposals());
     }
 
+    private static final InstanceReport.Vitals BAKED = new InstanceReport.Vitals(
+            "",
+            true,
+            Long.MAX_VALUE / 1_000_000,
+            false,
+            List.of(),
+            InstanceReport.Standby.UNKNOWN,
+            Signals.NONE,
+            FinishingRuns.NONE,
+            Map.of());
+
     private static String colour(NodeId node) {
         return node.value().startsWith("b") ? "blue" : "green";
     }
@@ -360,7 +371,8 @@ class SwitchCoreModelTest {
                             Task.done(),
                             Task.done(),
                             null,
-                            TrafficSample.none()));
+                            TrafficSample.none(),
+                            BAKED));
         }
         GroupView group = new GroupView(GROUP, world.leader(), world.alive(), 1, 2, 0);
         return new Evidence(self, Instant.EPOCH, inStepNanos, List.of(group), reports, true, () -> SAME);

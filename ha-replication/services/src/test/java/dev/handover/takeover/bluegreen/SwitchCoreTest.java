@@ -12,6 +12,7 @@ import static dev.handover.event.HaEvent.SwitchStep.ROLLED_BACK;
 import static dev.handover.event.HaEvent.SwitchStep.ROLL_BACK;
 import static dev.handover.event.HaEvent.SwitchStep.SWITCH;
 import static dev.handover.event.HaEvent.SwitchStep.WARM;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -194,7 +195,15 @@ class SwitchCoreTest {
         reports.put(
                 G2,
                 whole.with(new InstanceReport.Vitals(
-                        "", true, 59_999, false, List.of(), null, Signals.NONE, FinishingRuns.NONE, Map.of())));
+                        "",
+                        true,
+                        59_999,
+                        false,
+                        List.of(),
+                        new InstanceReport.Standby("", false, false),
+                        Signals.NONE,
+                        FinishingRuns.NONE,
+                        Map.of())));
         assertThat(waits()).isEqualTo("[g2] have no recent report of the whole bake time");
 
         reports.put(G2, whole);
@@ -449,6 +458,29 @@ class SwitchCoreTest {
     }
 
     @Test
+    void shouldNotCountOnAnInstanceWhoseReportAPreviewHasLeftBehind() {
+        reach(BAKE);
+        inStep = plan().bakeTime().toNanos();
+        String stored = new String(reports.get(G2).encode(), UTF_8)
+                .replaceAll("(?m)^(unfit|ready|bakedMillis|refuses|overdue|notReady|drained|wasLive|signal).*\n?", "");
+
+        InstanceReport left = InstanceReport.decode(stored.getBytes(UTF_8));
+        reports.put(G2, left);
+
+        assertThat(left.colour()).isEqualTo("green");
+        assertThat(left.isAvailable()).isFalse();
+        assertThat(left.standby().notReady()).isNotEmpty();
+        assertThat(waits()).isEqualTo("[g2] have no recent report of the whole bake time");
+    }
+
+    @Test
+    void shouldReportEmptySignalsInTheBakeTimeBecausePreview12ExpectsThem() {
+        reach(BAKE);
+
+        assertThat(new String(reports.get(G2).encode(), UTF_8)).contains("signals.age=", "signals.variation=");
+    }
+
+    @Test
     void shouldReadWhatItWrites() {
         InstanceReport report = new InstanceReport(
                 G1,
@@ -464,7 +496,7 @@ class SwitchCoreTest {
                 new TrafficSample(3, 1, latencies(10, 3), 1),
                 null);
         assertThat(InstanceReport.decode(report.encode())).isEqualTo(report);
-        assertThatThrownBy(() -> InstanceReport.decode("format=9".getBytes(java.nio.charset.StandardCharsets.UTF_8)))
+        assertThatThrownBy(() -> InstanceReport.decode("format=9".getBytes(UTF_8)))
                 .hasMessageContaining("format=9");
         open(plan().withApprovalBefore(Duration.ofMinutes(1), COMMIT));
         record = record.begunIn(Map.of("traceparent", "00-ab-cd-01"));
@@ -544,7 +576,15 @@ class SwitchCoreTest {
                         null,
                         TrafficSample.none(),
                         new InstanceReport.Vitals(
-                                "", true, 60_000, false, List.of(), null, Signals.NONE, FinishingRuns.NONE, Map.of())));
+                                "",
+                                true,
+                                60_000,
+                                false,
+                                List.of(),
+                                new InstanceReport.Standby("", false, false),
+                                Signals.NONE,
+                                FinishingRuns.NONE,
+                                Map.of())));
     }
 
     /** Who has stopped automatic actions. */
