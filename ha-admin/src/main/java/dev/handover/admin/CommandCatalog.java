@@ -73,7 +73,7 @@ final class CommandCatalog {
                     "--voters",
                     "LIST",
                     "the voters, as in the settings of the nodes: a=HOST:PORT,b=HOST:PORT,c=HOST:PORT. "
-                            + "Needed if no node runs, or only older releases do"),
+                            + "Needed if no node runs"),
             of("--zookeeper", "SERVERS", "the servers of ZooKeeper, as 'HOST:PORT[,...][/CHROOT]'"),
             SETTINGS,
             of(

@@ -246,9 +246,7 @@ final class DeployCommand {
                 } else if (answer.state() == State.REFUSED && !answer.text().contains(SwitchRequest.DEPLOYING)) {
                     throw new IOException(colour + " was deployed, but not tried: " + answer.text());
                 }
-                advice += answer.waits()
-                        ? "; no instance answers; those of earlier releases do not know --deploy"
-                        : "; " + answer.text();
+                advice += answer.waits() ? "; no instance answers" : "; " + answer.text();
             }
             show(now - progressNanos < PROGRESS_TIMEOUT.toNanos() ? progress : progress + advice);
             record = StoredSwitch.read(store, service);

@@ -5,8 +5,7 @@ import java.util.List;
 import java.util.Properties;
 
 /**
- * How far the deployment of a colour has come. The tool counts by itself, because the instance that answers its request
- * can run an earlier release, which begins a trial with any number of instances.
+ * How far the deployment of a colour has come. The tool shows this while it waits.
  *
  * @param ready number of new processes that have caught up and accept traffic
  * @param obstacles for each other process of the colour, a semicolon and why it does not count

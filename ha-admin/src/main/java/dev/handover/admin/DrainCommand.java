@@ -40,8 +40,9 @@ final class DrainCommand {
     ExitCode drain(NodeId node, Output output) throws IOException, RefusedException {
         try (Nodes nodes = access.connect()) {
             Set<GroupId> groups = new TreeSet<>(nodes.member(node).logs().keySet());
-            boolean stays =
-                    !groups.isEmpty() && announce(nodes, node, groups.iterator().next());
+            if (!groups.isEmpty()) {
+                nodes.ask(node, groups.iterator().next(), AdminVerb.DRAIN, "");
+            }
             Map<GroupId, Map<String, String>> results = new TreeMap<>();
             long deadline = environment.nanoTime() + TIMEOUT.toNanos();
             Map<GroupId, NodeId> leaders = leaders(groups);
@@ -65,13 +66,10 @@ final class DrainCommand {
             output.print(new CommandResult().with("node", node).with("groups", answers));
             if (!led.isEmpty()) {
                 output.complain("node " + node + " still leads " + led
-                        + (stays ? "; it gives them away by itself as soon as another node can lead them" : ""));
-            } else if (stays) {
+                        + "; it gives them away by itself as soon as another node can lead them");
+            } else if (!groups.isEmpty()) {
                 output.say("Node " + node + " leads nothing, and is given nothing until it is restarted, or until"
                         + " 'drain " + node + " --resume'.");
-            } else if (!groups.isEmpty()) {
-                output.say(
-                        "Node " + node + " leads nothing now. Its release cannot be told to stay so: restart it soon.");
             }
             return led.isEmpty() ? ExitCode.DONE : ExitCode.PROBLEMS;
         }
@@ -82,29 +80,11 @@ final class DrainCommand {
         try (Nodes nodes = access.connect()) {
             Set<GroupId> groups = nodes.member(node).logs().keySet();
             if (!groups.isEmpty()) {
-                GroupId any = groups.iterator().next();
-                if (!knowsDrains(nodes, node, any)) {
-                    throw new RefusedException("node " + node + " runs a release that cannot be drained for longer;"
-                            + " there is nothing to resume");
-                }
-                nodes.ask(node, any, AdminVerb.RESUME, "");
+                nodes.ask(node, groups.iterator().next(), AdminVerb.RESUME, "");
             }
             output.print(new CommandResult().with("node", node).with("draining", false));
             return ExitCode.DONE;
         }
-    }
-
-    /** Tells the node that it is drained. Returns false if it runs an older release, which does not know this. */
-    private static boolean announce(Nodes nodes, NodeId node, GroupId any) throws IOException, RefusedException {
-        if (!knowsDrains(nodes, node, any)) {
-            return false;
-        }
-        nodes.ask(node, any, AdminVerb.DRAIN, "");
-        return true;
-    }
-
-    private static boolean knowsDrains(Nodes nodes, NodeId node, GroupId any) throws IOException, RefusedException {
-        return nodes.ask(node, any, AdminVerb.STATUS, "").containsKey("draining");
     }
 
     private Map<GroupId, NodeId> leaders(Set<GroupId> groups) throws IOException {

@@ -8,10 +8,7 @@ enum ExitCode {
             "failed: the configuration store or a node does not answer, a log is damaged, or there is no such group, node or directory."
                     + " The message says so if something may have been done"),
     WRONG_ARGUMENTS(2, "wrong arguments; nothing was done"),
-    REFUSED(
-            3,
-            "refused, because the command is not safe or not needed now; nothing was changed. "
-                    + "With nodes of older releases, a refusal can also be 1"),
+    REFUSED(3, "refused, because the command is not safe or not needed now; nothing was changed"),
     PROBLEMS(
             4,
             "answered, with problems: 'status' has a critical verdict, or has found a group that is not served as"

@@ -163,8 +163,6 @@ final class Locator {
         } else if (text.contains("prove the secret")) {
             return "this node answers only with the secret that is kept in its database or ZooKeeper. Give "
                     + Database.OPTION + " with the application's JDBC URL instead, or --zookeeper";
-        } else if (text.startsWith("malformed")) {
-            return "this node runs an older release, which cannot name its configuration store. " + NAME_STORE;
         }
         return "refused: " + text + security.hint(text);
     }

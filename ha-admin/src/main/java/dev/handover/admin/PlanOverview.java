@@ -106,7 +106,7 @@ final class PlanOverview {
         for (Node node : facts.nodes()) {
             if (!node.described()) {
                 gaps.add("Node " + code(node.id()) + " has not published its data directory, because it "
-                        + (node.isWitness() ? "is a witness" : "runs an older release or records nothing")
+                        + (node.isWitness() ? "is a witness" : "records nothing")
                         + ". Before its commands, set the variable " + code(PlanShell.directoryVariable(node))
                         + " to it.");
             }
@@ -272,7 +272,7 @@ final class PlanOverview {
             needs.add(databaseCredentials(shell));
         } else if (!facts.hasVoters()) {
             needs.add(
-                    "If ZooKeeper needs credentials, set `HANDOVER_ZOOKEEPER_USERNAME` and `HANDOVER_ZOOKEEPER_PASSWORD`."
+                    "If ZooKeeper needs credentials, set `HA_ADMIN_ZOOKEEPER_USERNAME` and `HA_ADMIN_ZOOKEEPER_PASSWORD`."
                             + " For SASL, put the options of the login into `JDK_JAVA_OPTIONS`.");
         }
         if (!needs.isEmpty()) {

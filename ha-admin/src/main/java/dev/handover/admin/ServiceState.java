@@ -75,7 +75,7 @@ record ServiceState(
         return new ServiceState(jobs, removedGroups, found, Changes.ordered(rows), switches, problem);
     }
 
-    /** Returns nothing for a node without a page, or of an earlier release. The verdict then uses its profile. */
+    /** Returns nothing for a node without a page. The verdict then uses its profile. */
     private static Optional<List<Row>> ask(Nodes nodes, NodeId node, String question) {
         try {
             return Optional.of(

@@ -101,20 +101,16 @@ final class SharedCommands {
 
     private Page ask(Question question) throws IOException, RefusedException {
         boolean removes = question.subject() == Subject.REMOVAL || question.subject() == Subject.CLEARING;
-        String page;
         try {
-            page = nodes.ask(node, group, AdminVerb.STATUS, question.encode(), TIMEOUT)
-                    .get("page");
+            return Page.decode(Objects.requireNonNull(
+                    nodes.ask(node, group, AdminVerb.STATUS, question.encode(), TIMEOUT)
+                            .get("page"),
+                    "page"));
         } catch (RefusedException e) {
             throw new RefusedException(withAdvice(e, removes));
         } catch (IOException e) {
             throw new IOException(withAdvice(e, removes), e);
         }
-        if (page == null) {
-            throw new RefusedException("node " + node + " runs an older release, which cannot show shared state."
-                    + " Upgrade it, or name an upgraded node with --node");
-        }
-        return Page.decode(page);
     }
 
     private String withAdvice(Exception failure, boolean removes) {

@@ -122,7 +122,7 @@ final class SiteCommands {
             String leader = fields.getOrDefault("otherLeader", "");
             boolean isCurrent = !age.isEmpty()
                     && (state.equals("leads") || state.equals("follows") && !leader.isEmpty())
-                    && !"false".equals(fields.get("current")); // preview 3 lacks this field
+                    && "true".equals(fields.get("current"));
             isWell &= isCurrent;
             lines.add(CommandResult.inWords(replica.group() + " on " + node + ": "
                             + (state.equals("leads") || state.equals("follows") ? "this site " : "") + state

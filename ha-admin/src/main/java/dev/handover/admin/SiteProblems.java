@@ -55,7 +55,7 @@ final class SiteProblems {
         return !follows || isCurrent(replica) ? "" : "'ha-admin site status' says why";
     }
 
-    /** Returns whether a replica of a following site has a current copy. Preview 3 only says whether it copies. */
+    /** Returns whether a replica of a following site has a current copy. */
     static boolean isCurrent(Status replica) {
         return replica.field("site").equals("follows")
                 && !replica.field("otherLeader").isEmpty()

@@ -160,9 +160,7 @@ final class SwitchCommand {
                 return answer.text();
             }
             String why = answer.waits()
-                    ? "no instance of service " + service
-                            + " has answered, and nothing was changed; start one, or use the"
-                            + " operations page if they run an earlier release"
+                    ? "no instance of service " + service + " has answered, and nothing was changed; start one"
                     : answer.text();
             boolean starting = answer.waits() || why.contains(SwitchRequest.NOT_DEPLOYED);
             if (!waits || !begins() || !starting || environment.nanoTime() - deadline >= 0) {
@@ -190,7 +188,7 @@ final class SwitchCommand {
     private CommandResult withAnswer(CommandResult result, String answer) {
         int way = answer.lastIndexOf(SwitchRequest.WAY_BACK);
         if (way < 0) {
-            return result.with("state", answer); // from an earlier release
+            return result.with("state", answer); // the trial runs, although the request was not answered
         }
         int warning = answer.lastIndexOf(SwitchRequest.WARNING, way);
         String wayBack = answer.substring(way + SwitchRequest.WAY_BACK.length());

@@ -14,22 +14,17 @@ import dev.handover.election.zookeeper.ZooKeeperTls;
 import dev.handover.harness.Program;
 import dev.handover.netty.NettyTransport;
 import dev.handover.netty.TlsOptions;
-import dev.handover.netty.internal.Inquiry;
 import dev.handover.netty.ops.OpsServer;
 import dev.handover.ops.OpsModel;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.storage.StorageOptions;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.FutureTask;
 import org.apache.zookeeper.server.ZooKeeperServerMain;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -154,21 +149,6 @@ class AddressTest {
         assertThat(Ran.with(variables, "", ofPage(members, "member admit --group"))
                         .err())
                 .contains("was not removed");
-    }
-
-    /** The refusal is that of a node of preview 3, which does not know the frame. */
-    @Test
-    void shouldNameTheOptionsThatAnOlderNodeNeeds() throws Exception {
-        ServerSocket older = keep(new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1")));
-        FutureTask<Ran> asking = new FutureTask<>(() -> run("status --address 127.0.0.1:" + older.getLocalPort()));
-        new Thread(asking).start();
-        String refusal = "malformed message at byte 0: does not belong in phase GREETING";
-        DataOutputStream out = new DataOutputStream(keep(older.accept()).getOutputStream());
-        out.writeInt(1 + Short.BYTES + refusal.length());
-        out.writeByte(Inquiry.REFUSE);
-        out.writeUTF(refusal);
-
-        assertThat(failed(Await.get(asking))).contains("older release", "Give --voters or --zookeeper");
     }
 
     @Test

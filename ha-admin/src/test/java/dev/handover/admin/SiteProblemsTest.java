@@ -49,7 +49,7 @@ class SiteProblemsTest {
     }
 
     @Test
-    void shouldJudgeNodesOfPreview3ByWhatTheyReport() {
+    void shouldJudgeNodesThatReportNoProblem() {
         Status copies = status("a", Map.of("site", "follows", "otherLeader", "x"));
         List<Status> replicas = List.of(copies, status("b", Map.of("site", "blocked", "otherLeader", "x")));
 

@@ -108,14 +108,6 @@ public interface ConfigurationStore extends AutoCloseable {
         return Optional.empty();
     }
 
-    /**
-     * Returns whether this store keeps {@link Configuration#spare()}. Otherwise, commits wait for all in-sync replicas,
-     * because a new leader could not know that they did not.
-     */
-    default boolean keepsSpare() {
-        return false;
-    }
-
     /** Returns how messages for operators name this store. */
     default StoreDescription description() {
         return StoreDescription.ZOOKEEPER;

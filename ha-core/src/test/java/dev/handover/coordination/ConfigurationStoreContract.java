@@ -260,7 +260,6 @@ public abstract class ConfigurationStoreContract {
 
         Await.get(store.compareAndSet(GROUP, NOT_EXISTING, next));
 
-        assertThat(store.keepsSpare()).isTrue();
         assertThat(Await.get(connect().store().read(GROUP)).orElseThrow().configuration())
                 .isEqualTo(next);
     }

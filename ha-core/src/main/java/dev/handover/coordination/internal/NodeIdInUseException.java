@@ -5,8 +5,6 @@ import dev.handover.coordination.Member;
 import dev.handover.coordination.StoreRefusedException;
 import java.util.List;
 import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
  * Thrown when a node was not announced, because another running process has announced itself under the same id and has
@@ -30,27 +28,5 @@ public final class NodeIdInUseException extends StoreRefusedException {
                 + " share a configuration store, give each a ZooKeeper path"
                 + " (ZooKeeperConfigurationStore.Builder.cluster), voters of its own, or another cluster name in"
                 + " the database" + detail);
-    }
-
-    /**
-     * Creates the exception for a process of another application, whose nodes run an older release and would lose each
-     * other.
-     *
-     * @param application the nodes of that application, as far as they are announced
-     */
-    public NodeIdInUseException(Member other, List<Member> application) {
-        super("node id '" + other.node() + "' is in use by another application, which runs at this place in ZooKeeper:"
-                + " nodes "
-                + application.stream()
-                        .map(node -> node.node() + " at " + node.host() + ":" + node.port())
-                        .collect(Collectors.joining(", "))
-                + ", with groups "
-                + application.stream()
-                        .flatMap(node -> node.logs().keySet().stream())
-                        .collect(Collectors.toCollection(TreeSet::new))
-                + ". Some of them run an older release and would lose the connections to each other if this node was"
-                + " announced under the same id. Give the stores of this application a cluster of their own"
-                + " (ZooKeeperConfigurationStore.Builder.cluster), or its nodes other ids, or upgrade all nodes of the"
-                + " other application first");
     }
 }

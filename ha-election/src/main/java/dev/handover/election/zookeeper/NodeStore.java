@@ -136,11 +136,6 @@ final class NodeStore implements ConfigurationStore, Membership, RecordStore, Ex
     }
 
     @Override
-    public boolean keepsSpare() {
-        return true;
-    }
-
-    @Override
     public String adminOptions() {
         return store.adminOptions();
     }

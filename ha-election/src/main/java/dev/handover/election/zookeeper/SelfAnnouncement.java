@@ -18,7 +18,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
@@ -115,8 +114,6 @@ final class SelfAnnouncement implements Watcher {
         private final long created;
         private final Member member;
         private final CompletableFuture<Boolean> runs;
-        /** Null before the check is asked. */
-        private @Nullable CompletableFuture<Void> mayBeReplaced;
 
         Rival(long created, Member member, CompletableFuture<Boolean> runs) {
             this.created = created;
@@ -336,7 +333,12 @@ final class SelfAnnouncement implements Watcher {
             if (!common.isEmpty()) {
                 replaceIfEnded(zooKeeper, known, common, stat);
             } else if (!wanted.groups().isEmpty()) {
-                replaceIfAllowed(zooKeeper, known, stat);
+                known.runs.thenAccept(runs -> {
+                    if (runs) {
+                        warnOf(known.member, common);
+                    }
+                });
+                replace(zooKeeper, stat);
             } else if (known.runs.isDone() && !known.runs.join()) {
                 replace(zooKeeper, stat);
             } else {
@@ -381,29 +383,6 @@ final class SelfAnnouncement implements Watcher {
                 rival = known;
             }
             return known;
-        }
-
-        private void replaceIfAllowed(ZooKeeper zooKeeper, Rival known, Stat stat) {
-            CompletableFuture<Void> asked = known.mayBeReplaced;
-            if (asked == null || asked.isCompletedExceptionally()) {
-                asked = check.mayReplace(known.member);
-                known.mayBeReplaced = asked;
-            }
-            asked.whenComplete((allowed, failure) -> {
-                if (failure != null) {
-                    fail(
-                            failure instanceof CompletionException && failure.getCause() != null
-                                    ? failure.getCause()
-                                    : failure);
-                    return;
-                }
-                known.runs.thenAccept(runs -> {
-                    if (runs) {
-                        warnOf(known.member, new TreeSet<>());
-                    }
-                });
-                replace(zooKeeper, stat);
-            });
         }
 
         private void replaceIfEnded(ZooKeeper zooKeeper, Rival known, SortedSet<GroupId> common, Stat stat) {

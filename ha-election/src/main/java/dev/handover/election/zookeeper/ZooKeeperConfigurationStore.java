@@ -271,16 +271,6 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
                 new ForgetGroup(session, paths.group(group), paths.configuration(group), expectedVersion)));
     }
 
-    /**
-     * {@inheritDoc}
-     *
-     * <p>An announcement waits for ZooKeeper without a time limit; its future fails only when the store is closed.
-     */
-    @Override
-    public boolean keepsSpare() {
-        return true;
-    }
-
     @Override
     public String adminOptions() {
         return "--zookeeper " + connectString + (cluster.equals("handover") ? "" : " --cluster " + cluster);

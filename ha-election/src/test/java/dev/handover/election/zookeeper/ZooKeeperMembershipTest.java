@@ -11,7 +11,6 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
-import dev.handover.coordination.DuplicateCheck;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.internal.NodeIdInUseException;
 import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
@@ -26,7 +25,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
@@ -232,43 +230,6 @@ class ZooKeeperMembershipTest {
         assertThat(Await.get(second.recordBoot(GroupId.of("payments"), replica, 1)))
                 .as("the second one has the group alone")
                 .isZero();
-    }
-
-    @Test
-    void shouldNotReplaceAnotherProcessWithOtherGroupsUnlessItIsAllowed() throws Exception {
-        AtomicReference<List<Member>> seen = new AtomicReference<>();
-        ZooKeeperConfigurationStore first = open();
-        first.membership().watch(seen::set);
-        Member orders = withGroups(7101, "orders");
-        Await.get(first.membership().announce(orders, other -> completedFuture(true)));
-        ConfigurationStore second = open().forNode(NodeId.of("a"), "default");
-        AtomicInteger asked = new AtomicInteger();
-        CompletableFuture<Void> refused = second.membership()
-                .announce(withGroups(7111, "payments"), new DuplicateCheck() {
-                    @Override
-                    public CompletableFuture<Boolean> isRunning(Member other) {
-                        return completedFuture(true);
-                    }
-
-                    @Override
-                    public CompletableFuture<Void> mayReplace(Member other) {
-                        return CompletableFuture.failedFuture(
-                                asked.incrementAndGet() == 1
-                                        ? new IOException("not known yet")
-                                        : new NodeIdInUseException(other, List.of(other)));
-                    }
-                });
-        assertThatThrownBy(() -> Await.get(refused))
-                .hasRootCauseInstanceOf(NodeIdInUseException.class)
-                .rootCause()
-                .hasMessageContainingAll("another application", "a at 127.0.0.1:7101", "groups [orders]");
-        assertThat(asked).as("asked again after a failure").hasValue(2);
-        assertThatThrownBy(() -> Await.get(
-                        second.recordBoot(GroupId.of("payments"), new ReplicaId(NodeId.of("a"), UUID.randomUUID()), 1)))
-                .hasRootCauseInstanceOf(NodeIdInUseException.class);
-        Await.get(open().membership().announce(member("b", 7102)));
-        Await.until("the first one is undisturbed", () -> List.of(orders, member("b", 7102))
-                .equals(seen.get()));
     }
 
     private static Member withGroups(int port, String... groups) {

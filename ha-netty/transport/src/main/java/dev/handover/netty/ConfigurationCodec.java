@@ -52,7 +52,7 @@ final class ConfigurationCodec {
         for (NodeId removed : configuration.removed()) {
             WireWriter.text(removed.value(), out);
         }
-        if (configuration.spare() != 0) { // older releases take part only while it is 0
+        if (configuration.spare() != 0) {
             out.writeInt(configuration.spare());
         }
     }

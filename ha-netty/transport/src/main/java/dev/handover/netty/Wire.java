@@ -23,7 +23,7 @@ import dev.handover.netty.internal.Inquiry;
  *  CHALLENGE 7  nonce uuid | process uuid | count u8 | count x proof      one for each secret of the sender, 0 to 4
  *  PROOF   8  proof           a proof is size u32 (32) | HMAC-SHA256 with the secret over: magic | type of its frame
  *                             | dialer's nonce and process | acceptor's nonce and process | acceptor's node id
- *  INQUIRY 9  any bytes       ha-admin asks instead of a HELLO; older releases refuse it as malformed
+ *  INQUIRY 9  any bytes       ha-admin asks instead of a HELLO
  *  DIRECTIONS 10  text str    the node's id, cluster and configuration store; the sender closes
  *
  *  message    type 16..50 | number of a GROUP u16 | fields in the order of the record
@@ -38,18 +38,13 @@ import dev.handover.netty.internal.Inquiry;
  *             JOIN is epoch i64 | lineage uuid | lastIndex i64 | lastEpoch i64 | featureLevel i32 | learner u8 (0 or 1)
  *             RESTING with the epoch READINESS + 1, 2 or 3 means ready, applying or stopping | appliedIndex i64
  *             RESTING with the epoch READINESS + 4 means that the sender wants a spare replica | epoch i64
- *             (an older release takes it for an answer of another epoch, and ignores it)
  *             MISMATCH with the epoch READINESS + 16 to 19 means that a follower's lease is wanted, lent, recalled or
- *             returned | the fields of that record, filled with zeros (an older release ignores it in the same way)
+ *             returned | the fields of that record, filled with zeros
  *             SNAPSHOT_CHUNK with the id "timings" (filled with zeros) and offset 0 has a node's timings as its data
- *             (an older release drops it, because it has not joined the group that it names)
  *             SNAPSHOT_CHUNK with the id "site" (filled with zeros) and offset 0 has a message between two sites
  *             REGISTERS has its content behind a four-byte length
  *             ADMIN_REQUEST and ADMIN_REPLY have their text behind a four-byte length
  * </pre>
- *
- * <p>Version 2 adds PREPARE, PROMISE and TRANSFERRED_WITH_SPARE. They occur only in groups whose
- * configuration has a spare replica, which nodes of version 1 refuse to read.
  *
  * <p>A connection between its dialer D and its acceptor A. The node with the smaller id decides which connection a pair
  * uses:
@@ -73,7 +68,7 @@ import dev.handover.netty.internal.Inquiry;
  */
 final class Wire {
     static final int MAGIC = 0x48444F56;
-    static final int LOWEST_VERSION = 1;
+    static final int LOWEST_VERSION = 2;
     static final int HIGHEST_VERSION = 2;
 
     /** Size of the length, which comes before the type. */

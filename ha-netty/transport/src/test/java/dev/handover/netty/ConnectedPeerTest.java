@@ -115,7 +115,7 @@ class ConnectedPeerTest {
     }
 
     private void greet(Stranger peer, Node node) throws IOException {
-        peer.hello(PEER.value(), node.id.value(), "test", process, Wire.MAGIC, 1, 1);
+        peer.hello(PEER.value(), node.id.value(), "test", process, Wire.MAGIC, 2, 2);
     }
 
     private static InetSocketAddress unusedAddress() {

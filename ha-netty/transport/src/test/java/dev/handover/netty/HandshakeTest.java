@@ -115,7 +115,7 @@ class HandshakeTest {
         try (Node a = Node.start("a", true);
                 Stranger later = new Stranger(a.address())) {
             later.hello("s", "a", "test", UUID.randomUUID(), Wire.MAGIC, 3, 4);
-            assertThat(later.read().text()).contains("s speaks protocol versions 3 to 4, a speaks 1 to 2");
+            assertThat(later.read().text()).contains("s speaks protocol versions 3 to 4, a speaks 2 to 2");
             assertThat(later.isClosed()).isTrue();
             a.await("rejected", S);
         }
@@ -183,7 +183,7 @@ class HandshakeTest {
 
     /** As dialer s of the smaller a: HELLO, HELLO, READY, READY. */
     private static void join(Stranger s, Node a, UUID incarnation) throws Exception {
-        s.hello("s", a.id.value(), "test", incarnation, Wire.MAGIC, 1, 1);
+        s.hello("s", a.id.value(), "test", incarnation, Wire.MAGIC, 2, 2);
         assertThat(s.read().type()).isEqualTo(Wire.HELLO);
         s.frame(Wire.READY);
         assertThat(s.read().type()).isEqualTo(Wire.READY);
@@ -306,7 +306,7 @@ class HandshakeTest {
                 Stranger first = new Stranger(a.address());
                 Stranger second = new Stranger(a.address())) {
             join(first, a, process);
-            second.hello("s", "a", "test", process, Wire.MAGIC, 1, 1);
+            second.hello("s", "a", "test", process, Wire.MAGIC, 2, 2);
             assertThat(second.read().type()).isEqualTo(Wire.HELLO);
             second.frame(Wire.READY);
             a.send(S, new Goodbye(1));
@@ -338,7 +338,7 @@ class HandshakeTest {
                 Stranger first = new Stranger(a.address())) {
             join(first, a, process);
             try (Stranger second = new Stranger(a.address())) {
-                second.hello("s", "a", "test", process, Wire.MAGIC, 1, 1);
+                second.hello("s", "a", "test", process, Wire.MAGIC, 2, 2);
                 assertThat(second.read().type()).isEqualTo(Wire.HELLO);
                 second.frame(Wire.READY);
             }

@@ -127,7 +127,7 @@ class ProcessAddressTest {
     }
 
     private static void greet(Stranger from, UUID process) throws IOException {
-        from.hello("b", "a", "test", process, Wire.MAGIC, 1, 1);
+        from.hello("b", "a", "test", process, Wire.MAGIC, 2, 2);
     }
 
     @ParameterizedTest

@@ -70,11 +70,8 @@ final class NodeAssembly {
                 table = DatabaseArchiveStore.settings(opened);
             }
             Path directory = home != null ? home.data() : required("dataDirectory", settings.layout.dataDirectory);
-            NodeOptions checked = settings.options(
-                    kind.opened(own),
-                    Topology.spareLack(own, wire),
-                    table,
-                    () -> Machine.kernelId(Environment.of(directory)));
+            NodeOptions checked =
+                    settings.options(kind.opened(own), table, () -> Machine.kernelId(Environment.of(directory)));
             return assemble(node, own, wire, directory, home, checked);
         } catch (RuntimeException e) {
             closeWhatWasGiven(e, own, table);

@@ -684,12 +684,11 @@ abstract class NodeSettings {
 
     /** Checks all settings except the store, the transport and the directory, and returns them. */
     final NodeOptions options() {
-        return options(layout.disposable ? Topology.Store.DATABASE : Topology.Store.EXTERNAL, "", null, () -> "");
+        return options(layout.disposable ? Topology.Store.DATABASE : Topology.Store.EXTERNAL, null, () -> "");
     }
 
     /** Returns the checked settings with this store, and the table that the node has opened for its archive. */
-    final NodeOptions options(
-            Topology.Store store, String spareLack, @Nullable ArchiveSettings table, Supplier<String> kernelId) {
+    final NodeOptions options(Topology.Store store, @Nullable ArchiveSettings table, Supplier<String> kernelId) {
         // R34: a command must outlast the failover
         Duration ceiling = Collections.min(
                 List.of(failureCeiling, commandTimeout.dividedBy(5).multipliedBy(3)));
@@ -718,8 +717,7 @@ abstract class NodeSettings {
                         snapshotMarginEntries)
                 .withLeases(layout.leases(clockDrift))
                 .withLearner(learner);
-        Topology topology =
-                layout.resolve(store, "true".equals(attributes.get(MemberAttributes.DISPOSABLE)), spareLack);
+        Topology topology = layout.resolve(store, "true".equals(attributes.get(MemberAttributes.DISPOSABLE)));
         return new NodeOptions(
                 cluster,
                 topology,

@@ -13,17 +13,13 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.Role;
 import dev.handover.coordination.ConfigurationStore;
-import dev.handover.coordination.Member;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.protocol.internal.FeatureLevels;
 import dev.handover.replication.recovery.RecoveryRefusedException;
 import dev.handover.replication.recovery.internal.CommittedPosition;
 import dev.handover.replication.recovery.internal.ForcedRecovery;
 import dev.handover.replication.storage.StorageOptions;
-import dev.handover.replication.transport.Transport;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -209,36 +205,9 @@ class SpareReplicaTest {
     }
 
     @Test
-    void shouldWaitForAllWhileANodeOfAnOlderReleaseRuns() throws Exception {
-        try (ConfigurationStore older = cluster.store.connect()) {
-            get(older.membership().announce(new Member(NodeId.of("old"), "127.0.0.1", 1, 1, 2, Map.of())));
-            get(cluster.startInSync("a", "b", "c").get(0).log().submit(bytes("x")));
-            assertThat(configuration().spare()).isZero();
-        }
-        awaitSpare(1);
-    }
-
-    @Test
-    void shouldWaitForAllWithAStoreThatDoesNotKeepTheSetting() throws Exception {
-        cluster.settings = builder -> builder.configurationStore(
-                answering(ConfigurationStore.class, cluster.store.connect(), "keepsSpare", false));
-        get(cluster.startInSync("a", "b", "c").get(0).log().submit(bytes("x")));
-        assertThat(configuration().spare()).isZero();
-
-        cluster.settings = cluster.settings.andThen(builder -> builder.spare(1));
-        assertThatThrownBy(() -> cluster.start("d"))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContainingAll("spare is 1", "does not keep it", "remove the setting");
-    }
-
-    @Test
     void shouldRefuseWhatCannotWork() {
         cluster.settings = builder -> builder.spare(2);
         assertThatThrownBy(() -> cluster.start("a")).hasMessageContaining("spare 2 is neither 0");
-
-        cluster.settings = builder -> builder.spare(1);
-        cluster.transports = () -> answering(Transport.class, cluster.network.transport(), "protocolVersion", 1);
-        assertThatThrownBy(() -> cluster.start("a")).hasMessageContaining("has protocol version 1, and 2 is needed");
     }
 
     /** Returns the leader. The link between it and c stays silent. */
@@ -301,19 +270,6 @@ class SpareReplicaTest {
 
     private Path groupDirectory(String node) {
         return directory.resolve(node).resolve(GROUP.value());
-    }
-
-    /** An implementation from before the setting existed: the real one, except for one answer. */
-    private static <T> T answering(Class<T> type, T real, String name, Object answer) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, values) -> {
-                    try {
-                        Object result = method.getName().equals(name) ? answer : method.invoke(real, values);
-                        return result == real && method.getReturnType() == type ? self : result;
-                    } catch (InvocationTargetException e) {
-                        throw e.getCause();
-                    }
-                }));
     }
 
     private static <T> T get(CompletableFuture<T> future) throws Exception {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class TooLargeAnswersTest {
     @Test
-    void shouldReplaceAResultUnderATagThatOlderReleasesIgnore() {
+    void shouldReplaceAResultUnderAnotherTag() {
         long tag = MarkedAnswer.UNDERSTOOD | 7;
         Reply original = new Reply(tag, Status.APPLIED, new byte[8], 12);
 
@@ -23,9 +23,6 @@ class TooLargeAnswersTest {
         assertThat(OversizedReply.tagOf(replacement)).isEqualTo(tag);
         assertThat(OversizedReply.exception("[g b]", replacement))
                 .hasMessageContainingAll("was applied at index 12", "has 8 bytes", "at most 5");
-        assertThat(OversizedReply.of(new Reply(7, Status.APPLIED, new byte[8], 12), 5))
-                .as("for a node of the first release")
-                .isNull();
     }
 
     @Test

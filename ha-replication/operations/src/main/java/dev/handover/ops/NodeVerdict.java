@@ -278,7 +278,7 @@ final class NodeVerdict implements AutoCloseable {
         if (!mute.isEmpty()) {
             blindSpots.add(unknown(
                     Words.subject("node", mute, "does not report its", "do not report their") + " state to this page",
-                    "A node does so some seconds after its start, unless it runs an older release, has no operations"
+                    "A node does so some seconds after its start, unless it has no operations"
                             + " page, or records no failovers.",
                     facts.admin("status")));
         }

@@ -76,10 +76,9 @@ class CopiedDatabaseTest {
     }
 
     @Test
-    void shouldAdmitANodeOfAnEarlierReleaseOnlyWhereItRenewsItsRow() {
+    void shouldAdmitANodeWithoutAnIncarnationOnlyWhereItRenewsItsRow() {
         NodeId old = NodeId.of("old");
         UUID incarnation = new UUID(1, 1);
-        // Without an incarnation, the store writes the row of the earlier release.
         pods.simulator
                 .world()
                 .join(store(pods.database).membership().announce(new Member(old, "h", 1, 2, 1, Map.of())));

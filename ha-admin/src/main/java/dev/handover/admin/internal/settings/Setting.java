@@ -70,7 +70,7 @@ public enum Setting {
         return PREFIX + name();
     }
 
-    /** Returns the variable that earlier releases have read. */
+    /** Returns the variable of the application, which the recovery plans of preview 12 name. */
     Optional<String> releasedVariable() {
         return switch (this) {
             case DATABASE_USERNAME, DATABASE_PASSWORD, ZOOKEEPER_USERNAME, ZOOKEEPER_PASSWORD ->

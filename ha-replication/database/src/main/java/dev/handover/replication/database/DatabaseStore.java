@@ -141,11 +141,6 @@ public final class DatabaseStore implements ConfigurationStore, PolledRegisters.
     }
 
     @Override
-    public boolean keepsSpare() {
-        return true;
-    }
-
-    @Override
     public StoreDescription description() {
         return new StoreDescription("the database", false, "--database JDBC_URL --cluster " + cluster);
     }

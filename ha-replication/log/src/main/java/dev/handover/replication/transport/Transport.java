@@ -51,11 +51,7 @@ public interface Transport extends AutoCloseable {
     /** Returns the address at which other nodes can reach this one; known after {@link #start}. */
     InetSocketAddress address();
 
-    /**
-     * Returns the highest supported version of the wire protocol. Version 2 also carries {@code Prepare}, {@code
-     * Promise}, {@code WantsSpare} and a configuration's spare replica. With version 1, commits wait for all in-sync
-     * replicas.
-     */
+    /** Returns the highest supported version of the wire protocol, which is at least 2. */
     int protocolVersion();
 
     /** Returns the maximal size of a message, in bytes. */

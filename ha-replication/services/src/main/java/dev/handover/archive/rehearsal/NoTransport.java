@@ -21,7 +21,7 @@ final class NoTransport implements Transport {
 
     @Override
     public int protocolVersion() {
-        return 1;
+        return 2;
     }
 
     @Override

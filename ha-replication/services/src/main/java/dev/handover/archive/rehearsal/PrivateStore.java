@@ -138,11 +138,6 @@ final class PrivateStore implements ConfigurationStore, Membership, Environment.
     }
 
     @Override
-    public boolean keepsSpare() {
-        return true;
-    }
-
-    @Override
     public Membership membership() {
         return this;
     }

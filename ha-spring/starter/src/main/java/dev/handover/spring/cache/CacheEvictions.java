@@ -32,9 +32,8 @@ import org.jspecify.annotations.Nullable;
  * instance misses the key meanwhile. All {@linkplain Key.Opaque opaque keys} share one stamp, and are recorded
  * in {@link EvictedKeys}. Any thread.
  *
- * <p>Only the stamp of {@link #clear} stops a preview's delayed put of an opaque key. So the eviction of such a key
- * changes that stamp too, but keeps its first eight bytes, the <em>generation</em>. Clearing begins a new generation,
- * and so does such an eviction by preview 6, which records no key.
+ * <p>The first eight bytes of the stamp of {@link #clear} are its <em>generation</em>. A node of preview 12 changes the
+ * rest when it evicts an opaque key.
  */
 final class CacheEvictions {
     /** Beyond this many keys, the whole cache is cleared instead. */
@@ -239,21 +238,10 @@ final class CacheEvictions {
     }
 
     private void stampOpaque(List<Key.Opaque> keys) {
-        SharedTransaction eviction = recording(keys);
-        byte[] cleared = ByteBuffer.allocate(2 * Long.BYTES)
-                .putLong(generation(eviction.get(stamps, prefix)))
-                .putLong(environment.random().nextLong())
-                .array();
-        if (!eviction.put(stamps, prefix, cleared).commit()) {
-            recording(keys).commit(); // another caller has just changed that stamp, which stops the same puts
-        }
-    }
-
-    private SharedTransaction recording(List<Key.Opaque> keys) {
         byte[] stamp = stamp();
         SharedTransaction eviction = shared.transaction().put(stamps, stampOf(keys.get(0)), stamp);
         evictedKeys.add(eviction, keys, stamp);
-        return eviction;
+        eviction.commit();
     }
 
     private static <K extends Key> List<K> only(Class<K> kind, List<Key> keys) {

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.Serializable;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -353,13 +354,14 @@ class SharedCacheTest {
     }
 
     @Test
-    void shouldDropADelayedPutAfterAnEvictionOfPreview6() {
+    void shouldKeepADelayedPutWhenPreview12ChangesOnlyTheEndOfTheStampOfClear() {
         SharedState preview = SharedState.of(cluster.log("node-1"), cluster.stateMachine("node-1"));
         var stamps = preview.cache("handover.evictions", SharedCacheManager.BYTES, 1 << 20);
-        byte[] stamp = "123456789".getBytes(ISO_8859_1);
+        byte[] stamp = Arrays.copyOf(stamps.get("c/"), 2 * Long.BYTES);
+        Arrays.fill(stamp, Long.BYTES, stamp.length, (byte) 1);
 
-        assertThat(isCachedDespite(new Pair(1, 2), () -> stamps.putAll(Map.of("c/", stamp, "c/~", stamp))))
-                .isFalse();
+        assertThat(isCachedDespite(new Pair(1, 2), () -> stamps.put("c/", stamp)))
+                .isTrue();
     }
 
     @Test
@@ -372,7 +374,7 @@ class SharedCacheTest {
     }
 
     @Test
-    void shouldExchangeEvictionsButNoGuessedEntriesWithAPreview() throws Exception {
+    void shouldObeyTheEvictionsButNotUseTheGuessedEntriesOfAPreview() throws Exception {
         SharedState preview = SharedState.of(cluster.log("node-1"), cluster.stateMachine("node-1"));
         var entries = preview.cache("c", SharedCacheManager.BYTES, 1 << 20);
         var stamps = preview.cache("handover.evictions", SharedCacheManager.BYTES, 1 << 20);
@@ -384,10 +386,7 @@ class SharedCacheTest {
         settle();
         assertThat(cache.get(nowARecord)).isNull();
         assertThat(cache.get(account)).isNull();
-        var delayed =
-                preview.transaction().ifEquals(stamps, "c/", stamps.get("c/")).put(entries, guessed, new byte[0]);
         cache.evict(account);
-        assertThat(delayed.commit()).isFalse();
         settle();
         assertThat(entries.get(guessed)).isNull();
 

@@ -17,7 +17,7 @@ import java.util.UUID;
 record MemberRow(UUID process, boolean hasIncarnation, Member member) {
     private static final int HEADER_BYTES = 17;
     private static final byte FORMAT = 1;
-    /** The same layout. Earlier releases do not look at the format. */
+    /** Has the same layout. */
     private static final byte WITH_INCARNATION = 2;
 
     /** Returns the name of a node's row. */

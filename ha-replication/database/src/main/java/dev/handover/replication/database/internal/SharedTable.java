@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A process is admitted if its row has its incarnation. A copy has the rows of the original, but the original has
  *       no row of a process that uses the copy, and refuses it.
- *   <li>Releases before this check refuse no one, and their rows have no incarnation. Such a row admits one process,
+ *   <li>A node that wraps its store refuses no one, and its row has no incarnation. Such a row admits one process,
  *       once it was written while this process was reading the table. Copied rows are never written.
  *   <li>An admission lasts, so that peers reconnect while the database is away, or after a restore.
  * </ul>
@@ -85,7 +85,7 @@ public final class SharedTable {
         return admission;
     }
 
-    /** Returns whether the node has a row of an earlier release, which was not written yet. */
+    /** Returns whether the node has a row without an incarnation, which was not written yet. */
     public synchronized boolean awaitsRenewal(NodeId node) {
         Seen row = rows.get(MemberRow.name(node));
         return row != null && !row.written && row.content != null && !row.content.hasIncarnation();

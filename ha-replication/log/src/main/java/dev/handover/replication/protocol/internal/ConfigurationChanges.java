@@ -146,9 +146,9 @@ final class ConfigurationChanges {
         } else if (present.spare() > 0) {
             return present.spare();
         }
-        boolean may = members > 2 && !state.featureLevelHeld && !state.spare.isHeld();
+        boolean may = members > 2 && !state.featureLevelHeld;
         for (FollowerProgress follower : group.followers.values()) {
-            may &= follower.wantsSpare; // R28: an older release would take over alone
+            may &= follower.wantsSpare; // R28: each replica must have the setting
         }
         return may ? 1 : 0;
     }

@@ -223,9 +223,6 @@ public sealed interface Event {
     /** Whether the archive's table has been failing or silent for some seconds (L6). */
     record TableAway(boolean away) implements Hint {}
 
-    /** Whether a leader must not turn the spare member on, because older releases run (R28). */
-    record HoldSpare(boolean held) implements Hint {}
-
     /**
      * The nodes that have announced a replica of the group (R29).
      *

@@ -142,8 +142,6 @@ public final class ReplicaProtocol {
             state.otherSiteIsOlder = site.older();
         } else if (hint instanceof Event.TableAway table) {
             state.tableIsAway = table.away();
-        } else if (hint instanceof Event.HoldSpare hold) {
-            state.spare.hold(hold.held());
         } else if (hint instanceof Event.Placement placement) {
             state.limit.announced(placement.nodes());
             state.limit.shun(placement.shunned());

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Whether this replica wants commits that do not wait for the slowest member (R28). It does not, unless it is set.
  *
- * <p>The default of a node depends on the age of the group: groups of earlier releases keep their behaviour. The
- * configuration cannot record the age in a new field, because nodes of those releases must be able to read it. So the
- * lineage records it: earlier releases draw UUIDs of version 4, and new groups get one of version 8.
+ * <p>The default of a node depends on the age of the group: groups of early previews keep their behaviour. The lineage
+ * records the age: those previews drew UUIDs of version 4, and new groups get one of version 8. Needed for
+ * preview-1/stored-closed.zip.
  */
 public final class SpareSetting {
     /** The values of the setting. */
@@ -26,7 +26,6 @@ public final class SpareSetting {
     private static final int VERSION_SHIFT = 12;
 
     private Wish wish = Wish.NEVER;
-    private boolean held;
     private long reportedEpoch;
     private long reportedNanos;
 
@@ -35,11 +34,6 @@ public final class SpareSetting {
     /** Sets the value, before the replica starts. */
     public void set(Wish value) {
         wish = value;
-    }
-
-    /** Keeps this replica, as leader, from turning the spare member on. For as long as older releases are running. */
-    public void hold(boolean value) {
-        held = value;
     }
 
     /** Returns a lineage for a new history of a group, which keeps the default that the group had. */
@@ -58,10 +52,6 @@ public final class SpareSetting {
 
     boolean isWanted(UUID lineage) {
         return wish == Wish.ALWAYS || wish == Wish.IN_NEW_GROUPS && lineage.version() == NEW_VERSION;
-    }
-
-    boolean isHeld() {
-        return held;
     }
 
     /**

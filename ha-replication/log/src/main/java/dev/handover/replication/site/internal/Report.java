@@ -11,10 +11,9 @@ import org.jspecify.annotations.Nullable;
  * @param copy null if the node has no running replica
  * @param serves whether its replica leads, and has committed its barrier
  * @param parting last entry before the turn in which its site leads; -1 if that is not known
- * @param blocked whether its replica copies nothing until a person acts (W3, W4). Preview 3 does not report it
- * @param readableLevel highest feature level that the node can read (W4). Preview 3 does not report it, and reads 3
- * @param room how many bytes of entries the node can hold if the group is a shared state; otherwise, and from earlier
- *     releases, {@link #NO_LIMIT}
+ * @param blocked whether its replica copies nothing until a person acts (W3, W4)
+ * @param readableLevel highest feature level that the node can read (W4)
+ * @param room how many bytes of entries the node can hold if the group is a shared state; otherwise {@link #NO_LIMIT}
  */
 public record Report(
         Site site, @Nullable Copy copy, boolean serves, long parting, boolean blocked, int readableLevel, long room) {
@@ -28,14 +27,9 @@ public record Report(
         this(site, copy, serves, parting, blocked, readableLevel, NO_LIMIT);
     }
 
-    /** Creates the report of a node that reads the feature levels of preview 3. */
-    public Report(Site site, @Nullable Copy copy, boolean serves, long parting, boolean blocked) {
-        this(site, copy, serves, parting, blocked, FeatureLevels.SKIPPED_ENTRIES);
-    }
-
-    /** Creates the report of a replica that is not blocked. */
+    /** Creates the short report that accompanies entries and snapshots. */
     public Report(Site site, @Nullable Copy copy, boolean serves, long parting) {
-        this(site, copy, serves, parting, false);
+        this(site, copy, serves, parting, false, FeatureLevels.SKIPPED_ENTRIES);
     }
 
     /**

@@ -146,7 +146,7 @@ public final class SiteCodec {
         return put(out, report.serves()).putLong(report.parting());
     }
 
-    /** Writes a report at the end of a message, where fields that preview 3 does not know can follow. */
+    /** Writes a report with the fields that only questions and answers have. */
     private static ByteBuffer putLast(ByteBuffer out, Report report) {
         put(put(out, report), report.blocked()).put((byte) report.readableLevel());
         return out.putLong(report.room());
@@ -154,10 +154,14 @@ public final class SiteCodec {
 
     private static Report lastReport(ByteBuffer in) {
         Report read = report(in);
-        boolean blocked = in.hasRemaining() && flag(in);
-        int level = in.hasRemaining() ? Byte.toUnsignedInt(in.get()) : read.readableLevel();
-        long room = in.hasRemaining() ? in.getLong() : Report.NO_LIMIT;
-        return new Report(read.site(), read.copy(), read.serves(), read.parting(), blocked, level, room);
+        return new Report(
+                read.site(),
+                read.copy(),
+                read.serves(),
+                read.parting(),
+                flag(in),
+                Byte.toUnsignedInt(in.get()),
+                in.getLong());
     }
 
     private static Report report(ByteBuffer in) {

@@ -324,11 +324,6 @@ public final class VoterStore implements ConfigurationStore, Environment.Holder 
     }
 
     @Override
-    public boolean keepsSpare() {
-        return true;
-    }
-
-    @Override
     public Membership membership() {
         return members;
     }

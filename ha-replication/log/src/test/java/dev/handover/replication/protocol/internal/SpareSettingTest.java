@@ -49,7 +49,7 @@ class SpareSettingTest {
     void shouldTurnItOnWhenEveryFollowerHasReported() {
         CoreBench bench = wanting(A, B, C);
         reports(bench, B);
-        assertThat(proposals(bench)).as("C may run an older release").isEmpty();
+        assertThat(proposals(bench)).as("C may have another setting").isEmpty();
         reports(bench, C);
         assertThat(bench.grantCas().commitsWithoutOne()).isTrue();
     }
@@ -79,10 +79,8 @@ class SpareSettingTest {
     @Test
     void shouldNotTurnItOnWhileItIsHeld() {
         CoreBench bench = wanting(A, B, C);
-        new CoreSettings(bench.core).spare().hold(true);
-        reports(bench, B, C);
         bench.step(new Event.HoldFeatureLevel(true));
-        new CoreSettings(bench.core).spare().hold(false);
+        reports(bench, B, C);
         bench.tick(10);
         assertThat(proposals(bench)).isEmpty();
         bench.step(new Event.HoldFeatureLevel(false));

@@ -71,16 +71,11 @@ class SiteCodecTest {
     }
 
     @Test
-    void shouldAppendTheNewerFieldsOfAReportToTheFormatOfPreview3() {
+    void shouldTellAllFieldsOfAReport() {
         Report blocked = new Report(REPORT.site(), REPORT.copy(), REPORT.serves(), REPORT.parting(), true, 5, 12 << 20);
         byte[] bytes = SiteCodec.encode(new SiteMessage.Tell(1, blocked));
 
         assertThat(SiteCodec.decode(bytes)).isEqualTo(new SiteMessage.Tell(1, blocked));
-        assertThat(SiteCodec.decode(Arrays.copyOf(bytes, bytes.length - 8)))
-                .isEqualTo(new SiteMessage.Tell(
-                        1, new Report(REPORT.site(), REPORT.copy(), REPORT.serves(), REPORT.parting(), true, 5)));
-        assertThat(SiteCodec.decode(Arrays.copyOf(bytes, bytes.length - 10)))
-                .isEqualTo(new SiteMessage.Tell(1, REPORT));
     }
 
     @Test

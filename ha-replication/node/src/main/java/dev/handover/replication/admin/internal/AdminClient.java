@@ -82,8 +82,8 @@ public final class AdminClient implements AutoCloseable {
     /**
      * Begins to connect to the nodes of this store. If it is a database or the nodes are disposable, this first reads
      * the secret without which they admit no client. With a database, a node is asked only when it has renewed its row,
-     * which shows that the database is not a copy of its own. That takes up to five more seconds with a node of an
-     * earlier release.
+     * which shows that the database is not a copy of its own. That takes up to five more seconds with a node that
+     * wraps its store.
      *
      * @param store not closed with this client; null if the nodes have no secret
      * @throws IOException if the transport cannot listen, or the secret cannot be read
@@ -140,8 +140,7 @@ public final class AdminClient implements AutoCloseable {
      * Asks one node about its replica of a group.
      *
      * @return the names and values of the answer, in its order
-     * @throws AdminRefusedException if the node has refused the request; nothing was changed. Nodes of older releases
-     *     do not distinguish a refusal from a failure
+     * @throws AdminRefusedException if the node has refused the request; nothing was changed
      * @throws IOException if the node cannot be reached, does not answer in time, or has failed to execute the request;
      *     the message says which. Without an answer, the request may have been executed
      * @throws IllegalArgumentException if the node was not given to the constructor

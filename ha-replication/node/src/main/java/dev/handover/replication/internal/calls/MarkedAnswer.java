@@ -10,17 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The format in which replicas store and send answers. An answer consists of the state machine's bytes, unless it
- * begins with a fixed random mark. The byte after the mark then defines the meaning of the rest. Older releases store
- * such answers in session tables and snapshots like any other.
+ * begins with a fixed random mark. The byte after the mark then defines the meaning of the rest.
  *
  * <pre>
  * mark 16 bytes | kind u8 | rest
  *   kind 1: the state machine's bytes, which begin with the mark themselves
  *   kind 2: the state machine rejected the command; the reason in UTF-8
  * </pre>
- *
- * <p>Callers on older releases would take a marked answer for a result. So a forwarded command has a bit that says that
- * its caller knows the mark, and an older caller gets a refusal instead.
  */
 public final class MarkedAnswer {
     /** Longest reason in characters. */
@@ -33,15 +29,10 @@ public final class MarkedAnswer {
     private static final byte REJECTED = 2;
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    /** Bit in the tags of commands between nodes: the node that chose the tag understands marked answers. */
+    /** Set in the tag of each forwarded command. Without it, a leader of preview 12 sends no marked answer. */
     public static final long UNDERSTOOD = 1L << 62;
 
     private MarkedAnswer() {}
-
-    /** Returns whether the node that chose this tag understands marked answers. */
-    public static boolean isUnderstoodBy(long tag) {
-        return (tag & UNDERSTOOD) != 0;
-    }
 
     /** Encodes the answer of the state machine. */
     public static byte[] of(byte[] answer) {

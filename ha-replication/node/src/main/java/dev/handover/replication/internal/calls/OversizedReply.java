@@ -3,11 +3,9 @@ package dev.handover.replication.internal.calls;
 import dev.handover.ResultTooLargeException;
 import dev.handover.replication.protocol.internal.Message.Reply;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The reply that replaces one whose result does not fit into a message. It has the command's tag with the sign bit set.
- * Older releases know no such tag and ignore the reply, so that they never take its content for the result.
  *
  * <pre>
  *  result  size of the result i32 | limit i32
@@ -18,11 +16,8 @@ public final class OversizedReply {
 
     private OversizedReply() {}
 
-    /** Returns the replacement; null if the caller's node is too old to ignore it safely. */
-    public static @Nullable Reply of(Reply reply, int limit) {
-        if (reply.tag() < 0 || !MarkedAnswer.isUnderstoodBy(reply.tag())) {
-            return null;
-        }
+    /** Returns the replacement. */
+    public static Reply of(Reply reply, int limit) {
         byte[] sizes = ByteBuffer.allocate(BYTES)
                 .putInt(reply.result().length)
                 .putInt(limit)

@@ -1,7 +1,6 @@
 package dev.handover.replication.internal.comparison;
 
 import dev.handover.NodeId;
-import dev.handover.coordination.Member;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.comparison.ComparisonMessage.Report;
 import dev.handover.replication.internal.comparison.ComparisonMessage.Ruling;
@@ -10,6 +9,7 @@ import dev.handover.replication.internal.values.SnapshotRequest;
 import dev.handover.replication.internal.values.Standing;
 import dev.handover.replication.protocol.internal.Message;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +47,9 @@ public final class AnswerComparison {
         void dismiss(String reason);
     }
 
+    /** Announced by each node. A node of preview 12 neither reports to a leader without it, nor awaits its reports. */
+    public static final Map<String, String> ATTRIBUTES = Map.of("handover.compares", "2");
+
     /** O4: how long a replica that cannot replay a command waits for the beginning of the leader's snapshot. */
     private static final long SNAPSHOT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -62,7 +65,7 @@ public final class AnswerComparison {
     private final OutcomeRecorder recorder;
     private final Clearance clearance;
     private final ExchangeTimer timer;
-    private final Previews previews;
+    private final UnrecordedCommands unrecorded = new UnrecordedCommands();
     private final long startedNanos;
     private @Nullable Judge judge;
     private long judgedTerm;
@@ -83,7 +86,6 @@ public final class AnswerComparison {
         recorder = new OutcomeRecorder(replica, outcomes, mark, owner::hasEnded);
         clearance = new Clearance(replica, outcomes, ofApplication);
         timer = new ExchangeTimer(replica);
-        previews = new Previews(replica);
         startedNanos = replica.environment().nanoTime();
     }
 
@@ -225,8 +227,7 @@ public final class AnswerComparison {
 
     /** O5: a leader that is not announced has probably ended, so it does not let a replay count as checked. */
     private boolean givesNoRulings(NodeId leader) {
-        Member member = replica.node().memberOf(leader);
-        return member == null ? clearance.hasPassed() : !Previews.takesPart(member);
+        return replica.node().memberOf(leader) == null && clearance.hasPassed();
     }
 
     private @Nullable Judge judge() {
@@ -235,9 +236,9 @@ public final class AnswerComparison {
             judge = null;
             recorder.leadsNoLonger();
         } else if (judge == null || judgedTerm != term) {
-            previews.beginsToJudge(outcomes.neverRecordedIndex());
+            unrecorded.beginsToJudge(outcomes.neverRecordedIndex());
             Parties parties = new Parties(replica, results, report(), recorder.barrierIndex());
-            judge = new Judge(replica, results, parties, previews, clearance.keepers());
+            judge = new Judge(replica, results, parties, unrecorded, clearance.keepers());
             judgedTerm = term;
         }
         return judge;
@@ -292,7 +293,7 @@ public final class AnswerComparison {
             recorder.noteBuilds(judge.parties());
         }
         if (ruling.passes()) {
-            previews.compared(judge != null ? recorder.barrierIndex() : ruling.confirmedIndex());
+            unrecorded.compared(judge != null ? recorder.barrierIndex() : ruling.confirmedIndex());
         }
         timer.setHurried(!ruling.passes());
         if (!ruling.difference().isEmpty()) {

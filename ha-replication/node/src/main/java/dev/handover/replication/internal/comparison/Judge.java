@@ -17,11 +17,16 @@ final class Judge {
     private final DigestVote digests;
     private final KeeperChoice keepers;
 
-    Judge(ReplicaContext replica, Results results, Parties parties, Previews previews, List<NodeId> formerKeepers) {
+    Judge(
+            ReplicaContext replica,
+            Results results,
+            Parties parties,
+            UnrecordedCommands unrecorded,
+            List<NodeId> formerKeepers) {
         this.replica = replica;
         this.results = results;
         this.parties = parties;
-        rejections = new RejectionCheck(replica, results, parties, previews);
+        rejections = new RejectionCheck(replica, results, parties, unrecorded);
         digests = new DigestVote(replica, parties);
         keepers = new KeeperChoice(replica, parties, formerKeepers);
     }

@@ -124,7 +124,7 @@ final class Parties {
     boolean haveAllReported() {
         return !self.waits(REPORTS_NANOS)
                 || inSync().filter(replica.node().connected()::contains)
-                        .filter(node -> Previews.takesPart(replica.node().memberOf(node)))
+                        .filter(node -> replica.node().memberOf(node) != null)
                         .map(byNode::get)
                         .allMatch(party -> party == self || party != null && party.confirmedIndex >= barrierIndex);
     }

@@ -10,7 +10,7 @@ import java.util.BitSet;
 import org.slf4j.Logger;
 
 /**
- * Compares the outcomes that a follower reports with those of this leader. A follower that reads records would find the
+ * Compares the outcomes that a follower reports with those of this leader. The follower would find the
  * same difference with {@link Outcomes}, but the report can arrive before the record. On the applier thread.
  */
 final class RejectionCheck {
@@ -20,13 +20,13 @@ final class RejectionCheck {
     private final Results results;
     private final Parties parties;
     private final Party self;
-    private final Previews previews;
+    private final UnrecordedCommands unrecorded;
 
-    RejectionCheck(ReplicaContext replica, Results results, Parties parties, Previews previews) {
+    RejectionCheck(ReplicaContext replica, Results results, Parties parties, UnrecordedCommands unrecorded) {
         this.replica = replica;
         this.results = results;
         this.parties = parties;
-        this.previews = previews;
+        this.unrecorded = unrecorded;
         self = parties.self;
     }
 
@@ -66,12 +66,12 @@ final class RejectionCheck {
     /** Stops the follower, because callers get the leader's outcomes. It then has no vote against the leader either. */
     private void dismissOne(Party follower, long index, boolean leaderAccepts) {
         parties.publish(follower, new Mismatch(index, index, Difference.ANSWERS));
-        boolean yields = parties.isInSync(follower.node) && previews.leaderYields(follower.node, index, leaderAccepts);
+        boolean yields = parties.isInSync(follower.node) && unrecorded.leaderYields(index, leaderAccepts);
         if (!yields) {
             replica.node().wantedVersions().noteLostFollower(replica.group(), follower.node);
         }
         MachineRelease stays = (yields ? follower : self).report.release();
         (yields ? self : follower).dismissal =
-                dispute(follower, index, leaderAccepts) + stays.remedy(replica.group(), previews.isRecorded(index));
+                dispute(follower, index, leaderAccepts) + stays.remedy(replica.group(), unrecorded.isRecorded(index));
     }
 }

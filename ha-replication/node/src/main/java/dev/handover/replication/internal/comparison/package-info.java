@@ -27,8 +27,8 @@
  *   <li><b>Rulings:</b> the leader's {@code Judge} keeps the reports in {@code Parties}. Besides the vote, it uses
  *       {@code RejectionCheck}, which can find the first case before the follower does, and {@code KeeperChoice}, which
  *       selects the replicas that archive.
- *   <li><b>Previews 1 to 10</b> write no records. {@code Previews} has the exceptions for them, in one of which the
- *       leader stops instead of a follower. A first reader can skip it.
+ *   <li><b>Stored commands of previews 1 to 10</b> have no records. {@code UnrecordedCommands} has the one case in
+ *       which the leader stops instead of a follower. A first reader can skip it.
  * </ul>
  */
 @NullMarked

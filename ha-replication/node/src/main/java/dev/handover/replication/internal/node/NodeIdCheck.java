@@ -28,9 +28,8 @@ import org.slf4j.Logger;
 /**
  * Detects two processes that run with the same node id. If they have a group in common, for example because a
  * configuration was copied, the process that joins it later stops its replicas, and the first one is not disturbed.
- * Otherwise, they belong to different applications that share a configuration store. Both then run, unless nodes of the
- * first application would lose their connections ({@link OtherApplication}). A process that has ended is replaced
- * immediately, because nothing answers at its announced address. Any thread.
+ * Otherwise, they belong to different applications that share a configuration store. Both then run. A process that has
+ * ended is replaced immediately, because nothing answers at its announced address. Any thread.
  */
 public final class NodeIdCheck implements DuplicateCheck {
     private static final Logger LOG = Loggers.of(NodeIdCheck.class);
@@ -77,24 +76,6 @@ public final class NodeIdCheck implements DuplicateCheck {
         return node.secret()
                 .known()
                 .thenCompose(known -> isRunning(other, node.environment().nanoTime(), true));
-    }
-
-    @Override
-    public CompletableFuture<Void> mayReplace(Member other) {
-        if (node.replicas().stream().anyMatch(replica -> replica.lineage() != null)) {
-            return CompletableFuture.completedFuture(null); // this node has run before, so the other one is new
-        }
-        return OtherApplication.of(node.environment(), other, node.configurationStore())
-                .thenCompose(application -> {
-                    if (!application.wouldBreak()) {
-                        return CompletableFuture.completedFuture(null);
-                    }
-                    return isRunning(other)
-                            .thenCompose(runs -> runs
-                                    ? CompletableFuture.failedFuture(
-                                            new NodeIdInUseException(other, application.nodes()))
-                                    : CompletableFuture.completedFuture(null));
-                });
     }
 
     private CompletableFuture<Boolean> isRunning(Member other, long sinceNanos, boolean first) {
@@ -145,7 +126,7 @@ public final class NodeIdCheck implements DuplicateCheck {
 
     /**
      * Checks whether another process is registered with the id of this one. Before the first registration of this node,
-     * it may then not connect to other nodes. Later, it means that an older release has replaced the registration of
+     * it may then not connect to other nodes. Later, it means that another application has replaced the registration of
      * this process. With a database, the others admit this node only when it is registered.
      *
      * @return whether this node may connect to the others

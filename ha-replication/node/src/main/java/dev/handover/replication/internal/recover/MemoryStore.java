@@ -155,11 +155,6 @@ final class MemoryStore implements ConfigurationStore, Environment.Holder {
     }
 
     @Override
-    public boolean keepsSpare() {
-        return true;
-    }
-
-    @Override
     public RecordStore records() {
         return records;
     }

@@ -13,7 +13,6 @@ import dev.handover.replication.internal.requests.DiskRoom;
 import dev.handover.replication.internal.requests.LeasedCopy;
 import dev.handover.replication.internal.requests.ReplySender;
 import dev.handover.replication.internal.requests.Requests;
-import dev.handover.replication.internal.settings.Topology;
 import dev.handover.replication.internal.site.ReplicaSite;
 import dev.handover.replication.internal.slowness.SlownessMonitor;
 import dev.handover.replication.internal.state.GroupApplier;
@@ -349,7 +348,6 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
     }
 
     void reportOlderNodes() {
-        steps.step(new Event.HoldSpare(node.members().stream().anyMatch(Topology::lacksSpare)));
         steps.step(new Event.OlderNodes(!replica.levelRequests().olderNodes().isEmpty()));
     }
 

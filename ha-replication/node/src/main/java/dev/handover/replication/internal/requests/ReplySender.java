@@ -7,7 +7,6 @@ import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.protocol.internal.Message;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -52,9 +51,6 @@ public final class ReplySender {
         int most = Math.min(MAX_BYTES, maxMessageBytes);
         for (Message.Reply given : replies) {
             Message.Reply reply = given.result().length > maxMessageBytes ? replacement(to, given) : given;
-            if (reply == null) {
-                continue;
-            }
             int length = reply.result().length;
             if (!some.isEmpty() && bytes + length > most) {
                 send(to, new Message.Replies(some));
@@ -69,7 +65,7 @@ public final class ReplySender {
         }
     }
 
-    private Message.@Nullable Reply replacement(NodeId to, Message.Reply tooLarge) {
+    private Message.Reply replacement(NodeId to, Message.Reply tooLarge) {
         LOG.warn(
                 "{} a result of {} bytes cannot be sent to {}; keep results below {} bytes, or raise maxFrameBytes",
                 replica.label(),

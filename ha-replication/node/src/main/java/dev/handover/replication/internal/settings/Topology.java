@@ -7,7 +7,6 @@ import dev.handover.replication.protocol.internal.LeaseOptions;
 import dev.handover.replication.protocol.internal.ReplicaLimit;
 import dev.handover.replication.protocol.internal.SpareSetting.Wish;
 import dev.handover.replication.register.internal.PolledRegisters;
-import dev.handover.replication.transport.Transport;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * node relies on that. Each message begins with the setting to change, by which Spring finds its property.
  */
 public sealed interface Topology {
-    /** The first version of the wire format whose nodes can join a group with a spare replica. */
-    int SPARE_WIRE_VERSION = 2;
 
     Duration DEFAULT_STORE_LEASE = Duration.ofSeconds(30);
 
@@ -231,12 +228,11 @@ public sealed interface Topology {
          * Returns the topology with this store.
          *
          * @param announcesDisposable whether the node has that attribute, which a node with an id can also have
-         * @param spareLack see {@link Topology#spareLack}
          * @throws IllegalArgumentException if the combination is forbidden
          */
-        public Topology resolve(Store store, boolean announcesDisposable, String spareLack) {
+        public Topology resolve(Store store, boolean announcesDisposable) {
             int limit = replicas != null ? replicas : announcesDisposable ? Math.max(3, minInSync) : ReplicaLimit.NONE;
-            CommitRule copies = new CommitRule(minInSync, limit, wish(spareLack));
+            CommitRule copies = new CommitRule(minInSync, limit, wish());
             Reads reads = hasDefaultLeases()
                     ? Reads.ROUND_TRIP
                     : Reads.of(!readLease().isZero(), Boolean.TRUE.equals(followerLeases));
@@ -282,33 +278,16 @@ public sealed interface Topology {
             return new Durable(store, copies, reads, null, lease, store != Store.VOTERS && !keepsWayBack);
         }
 
-        private Wish wish(String lack) {
+        private Wish wish() {
             if (spare == null) {
-                return keepsWayBack || disposable || !lack.isEmpty() ? Wish.NEVER : Wish.IN_NEW_GROUPS;
+                return keepsWayBack || disposable ? Wish.NEVER : Wish.IN_NEW_GROUPS;
             }
             refuse(
                     spare != 0 && spare != 1,
                     "spare " + spare
                             + " is neither 0 (writes wait for all in-sync replicas) nor 1 (for all but the slowest)");
-            refuse(spare == 1 && !lack.isEmpty(), "spare is 1, but " + lack + "; remove the setting");
             return spare == 0 ? Wish.NEVER : Wish.ALWAYS;
         }
-    }
-
-    /** Returns why a store or transport that is older than spare replicas cannot have one; empty if both can. */
-    static String spareLack(ConfigurationStore store, Transport transport) {
-        if (!store.keepsSpare()) {
-            return "the store " + store.getClass().getName() + " does not keep it (ConfigurationStore.keepsSpare)";
-        }
-        return transport.protocolVersion() >= SPARE_WIRE_VERSION
-                ? ""
-                : "the transport " + transport.getClass().getName() + " has protocol version "
-                        + transport.protocolVersion() + ", and " + SPARE_WIRE_VERSION + " is needed";
-    }
-
-    /** Returns whether this node could not join a group with a spare replica. */
-    static boolean lacksSpare(Member member) {
-        return member.protocolVersion() < SPARE_WIRE_VERSION;
     }
 
     private static IllegalArgumentException needsStore() {

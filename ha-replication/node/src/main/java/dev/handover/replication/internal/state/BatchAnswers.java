@@ -1,7 +1,6 @@
 package dev.handover.replication.internal.state;
 
 import dev.handover.NodeId;
-import dev.handover.replication.internal.calls.MarkedAnswer;
 import dev.handover.replication.internal.calls.Origin;
 import dev.handover.replication.internal.calls.Submission;
 import dev.handover.replication.internal.context.ReplicaContext;
@@ -56,22 +55,13 @@ public final class BatchAnswers {
             ofNode = new ArrayList<>();
             replies.put(forwarded.node(), ofNode);
         }
-        ofNode.add(reply(forwarded, statusOf(result), told, entry.index()));
+        ofNode.add(new Reply(forwarded.tag(), statusOf(result), told, entry.index()));
     }
 
     static void send(ReplicaContext replica, Map<NodeId, List<Reply>> replies) {
         for (Map.Entry<NodeId, List<Reply>> ofNode : replies.entrySet()) {
             replica.reply(ofNode.getKey(), ofNode.getValue());
         }
-    }
-
-    private static Reply reply(Origin.Forwarded to, Status status, byte[] told, long index) {
-        if (MarkedAnswer.isMarked(told) && !MarkedAnswer.isUnderstoodBy(to.tag())) {
-            return MarkedAnswer.rejection(told) == null
-                    ? new Reply(to.tag(), status, MarkedAnswer.answer(told), index)
-                    : new Reply(to.tag(), Status.OVERLOADED, NOTHING); // older releases know no other answer for this
-        }
-        return new Reply(to.tag(), status, told, index);
     }
 
     private static Status statusOf(byte @Nullable [] result) {

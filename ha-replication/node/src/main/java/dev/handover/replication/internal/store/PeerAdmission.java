@@ -117,7 +117,7 @@ public final class PeerAdmission {
         } else if (!isRead) {
             return "node " + self + " admits node " + peer.node() + " when its database has confirmed that node";
         } else if (members.sharedTable().awaitsRenewal(peer.node())) {
-            return "node " + peer.node() + " runs an earlier release, and is admitted when it renews its row, within"
+            return "node " + peer.node() + " is admitted when it renews its row, within"
                     + " 5 s. If this lasts, it has lost the database, or one of the two uses a copy of the database";
         }
         return "node " + peer.node() + " knows the secret, but is not registered in the database of node " + self

@@ -100,7 +100,7 @@ class CommandChecksTest {
         Till till = new Till(3);
         TypedLog<String, Integer> other = TypedLog.of(cluster.node("node-1").join(group, till), till);
         other.submit(OLD).get(30, SECONDS);
-        cluster.log("node-3").close(); // it now announces and reports as little as a preview
+        cluster.log("node-3").close(); // it now announces no build
         cluster.node("node-3")
                 .join(group, new Till(1)::apply)
                 .awaitInSync(Duration.ofSeconds(20))

@@ -27,7 +27,7 @@ class SiteStatusesTest {
 
     private static Report following(long ageMillis, long silentMillis, boolean blocked) {
         Report.Site site = new Report.Site(true, TURN, new UUID(2, 2), 1, HOME, null);
-        return new Report(site, copy(ageMillis, silentMillis), false, -1, blocked);
+        return new Report(site, copy(ageMillis, silentMillis), false, -1, blocked, 3);
     }
 
     private static SiteStatus status(Report own, Report... others) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** The table {@code guards}, with the calls of about the last minute. Thread-safe. */
 public final class GuardRows {
     public static final String TABLE = "guards";
-    /** The number of instances that obey a switch. The rows of earlier releases lack this field. */
+    /** The number of instances that obey a switch. */
     public static final String OBEYING = "obeying";
 
     private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(10);

@@ -301,11 +301,6 @@ public final class InMemoryConfigurationStore implements AutoCloseable {
         }
 
         @Override
-        public boolean keepsSpare() {
-            return true;
-        }
-
-        @Override
         public Membership membership() {
             return this;
         }

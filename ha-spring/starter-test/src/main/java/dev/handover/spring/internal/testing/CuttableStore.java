@@ -149,11 +149,6 @@ public final class CuttableStore implements ConfigurationStore {
     }
 
     @Override
-    public boolean keepsSpare() {
-        return real.keepsSpare();
-    }
-
-    @Override
     public StoreDescription description() {
         return real.description();
     }
