@@ -16,16 +16,14 @@ import dev.handover.replication.HaNode;
 import dev.handover.shared.SharedState;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import org.h2.jdbcx.JdbcDataSource;
 
 /** Uses each part that needs a library, without Spring, and prints its result or why it is refused. */
 public class Parts {
-    public static void main(String[] arguments) throws Exception { // ZooKeeper's address, and nine free ports
+    public static void main(String[] arguments) throws Exception { // ZooKeeper's address, and a free port
         Loggers.of(Parts.class).warn("{} on {} line", "all\nof it", 1, new IOException("its\ncause"));
         JdbcDataSource database = new JdbcDataSource();
         database.setURL("jdbc:h2:mem:parts;DB_CLOSE_DELAY=-1");
@@ -39,10 +37,6 @@ public class Parts {
         use("s3", () -> new S3StoreProvider().open("s3://bucket/parts?region=local&endpoint=http://127.0.0.1:" + arguments[1]));
         use("store", () -> moveJob(arguments[0]));
         use("election", () -> elect(arguments[0]));
-        use("ensemble", () -> EmbeddedZooKeeper.builder()
-                .dataDirectory(Path.of("member"))
-                .ensemble(1, IntStream.of(1, 2, 3).mapToObj(id -> member(id, arguments)).toList())
-                .start());
         System.exit(0);
     }
 
@@ -56,11 +50,6 @@ public class Parts {
 
     static HaNode.Builder builder() throws IOException {
         return HaNode.builder().transport(NettyTransport.listen("127.0.0.1", 0));
-    }
-
-    static EnsembleMember member(int id, String[] ports) {
-        int[] own = IntStream.range(0, 3).map(i -> Integer.parseInt(ports[3 * id - i])).toArray();
-        return EnsembleMember.of(id, "127.0.0.1", own[0], own[1], own[2]);
     }
 
     static CompletableFuture<String> job(HaNode node, String answer) {

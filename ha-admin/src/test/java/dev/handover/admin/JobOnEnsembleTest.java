@@ -3,7 +3,6 @@ package dev.handover.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
-import dev.handover.FreePort;
 import dev.handover.GroupId;
 import dev.handover.Tier;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
@@ -11,10 +10,10 @@ import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.internal.EnsembleMember;
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
+import dev.handover.harness.ZooKeeperProcess;
 import dev.handover.jobs.Jobs;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,8 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tier.SYSTEM)
 @Tag(Tier.EXTENDED)
 @Timeout(300)
-@SuppressWarnings("deprecation") // the embedded ZooKeeper keeps working
 class JobOnEnsembleTest {
 
     /** A run of the job, with the monotonic clock that all processes of a host share. */
@@ -43,10 +41,8 @@ class JobOnEnsembleTest {
     @TempDir
     Path directory;
 
-    private final List<EnsembleMember> members = IntStream.rangeClosed(1, 3)
-            .mapToObj(id -> EnsembleMember.of(id, "127.0.0.1", FreePort.next(), FreePort.next(), FreePort.next()))
-            .toList();
-    private final Map<Integer, EmbeddedZooKeeper> servers = new TreeMap<>();
+    private List<ZooKeeperProcess> members;
+    private final Map<Integer, Child> servers = new TreeMap<>();
     private final List<Child> pods = new ArrayList<>();
 
     /** One pod. Its arguments are the connect string and its temporary directory. */
@@ -74,34 +70,32 @@ class JobOnEnsembleTest {
         node.awaitClosed();
     }
 
+    @BeforeEach
+    void describeEnsemble() {
+        members = ZooKeeperProcess.ensemble(directory, 500, "127.0.0.1", "127.0.0.1", "127.0.0.1");
+    }
+
     @AfterEach
     void close() {
         pods.forEach(Child::close);
-        servers.values().forEach(EmbeddedZooKeeper::close);
+        servers.values().forEach(Child::close);
     }
 
-    private void startServer(int id) throws IOException {
-        servers.put(
-                id,
-                EmbeddedZooKeeper.builder()
-                        .dataDirectory(directory.resolve("zookeeper-" + id))
-                        .ensemble(id, members)
-                        .tickTime(Duration.ofMillis(500))
-                        .start());
+    private void startServer(int id) {
+        servers.put(id, members.get(id - 1).program().start());
     }
 
-    private void awaitEnsemble() throws Exception {
-        for (EmbeddedZooKeeper server : servers.values()) {
-            server.awaitServing(Await.LIMIT);
-        }
+    private void awaitEnsemble() {
+        servers.values().forEach(ZooKeeperProcess::awaitServing);
+    }
+
+    private String connectString() {
+        return members.stream().map(ZooKeeperProcess::connectString).collect(Collectors.joining(","));
     }
 
     private Child startPod() {
-        String connectString = servers.values().stream()
-                .map(server -> "127.0.0.1:" + server.clientPort())
-                .collect(Collectors.joining(","));
         Child pod = Program.java(JobOnEnsembleTest.class, "-Xmx128m")
-                .with(connectString, directory.toString())
+                .with(connectString(), directory.toString())
                 .limit(Duration.ofMinutes(2))
                 .start();
         pods.add(pod);
@@ -151,11 +145,7 @@ class JobOnEnsembleTest {
         awaitRun(third);
         second.resume();
         Await.until("both are in sync", () -> Ran.command(
-                        "",
-                        "config show --group tick",
-                        new String[0],
-                        "--zookeeper",
-                        servers.get(1).connectString())
+                        "", "config show --group tick", new String[0], "--zookeeper", connectString())
                 .out()
                 .contains("redundancy: 2"));
         third.kill();

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag(Tier.SYSTEM)
-@SuppressWarnings("deprecation") // the embedded ZooKeeper keeps working
 class JobsOnZooKeeperTest extends JobsContract {
 
     private static final AtomicInteger CHROOTS = new AtomicInteger();

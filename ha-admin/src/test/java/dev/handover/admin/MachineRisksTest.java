@@ -13,7 +13,9 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.internal.EnsembleMember;
+import dev.handover.harness.Child;
 import dev.handover.harness.Program;
+import dev.handover.harness.ZooKeeperProcess;
 import dev.handover.netty.NettyTransport;
 import dev.handover.netty.TlsOptions;
 import dev.handover.replication.HaNode;
@@ -21,10 +23,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -39,7 +39,7 @@ class MachineRisksTest {
     @TempDir
     Path directory;
 
-    private final List<EmbeddedZooKeeper> servers = new ArrayList<>();
+    private final List<Child> servers = new ArrayList<>();
     private AdminCluster nodes;
     private RiskWatch watch;
     private TestZooKeeper zooKeeper;
@@ -55,7 +55,7 @@ class MachineRisksTest {
     void stop() {
         nodes.close();
         zooKeeper.close();
-        servers.forEach(EmbeddedZooKeeper::close);
+        servers.forEach(Child::close);
     }
 
     private HaNode.Builder node(String name) {
@@ -140,31 +140,19 @@ class MachineRisksTest {
     @Test
     @Tag(Tier.EXTENDED)
     void shouldCountTheServersOfZooKeeperAlsoIfTheConnectStringNamesOne() throws Exception {
-        int[] ports = Arrays.stream(TestNodes.voters("1", "2", "3", "4", "5", "6", "7", "8", "9")
-                        .split(",", -1))
-                .mapToInt(address -> Integer.parseInt(address.substring(address.indexOf(':') + 1)))
-                .toArray();
-        List<EnsembleMember> members = IntStream.range(0, 3)
-                .mapToObj(i -> EnsembleMember.of(
-                        i + 1, "127.0.0." + (i + 2), ports[3 * i], ports[3 * i + 1], ports[3 * i + 2]))
-                .toList();
-        for (int id = 1; id <= 3; id++) {
-            servers.add(EmbeddedZooKeeper.builder()
-                    .dataDirectory(directory.resolve("zk" + id))
-                    .ensemble(id, members)
-                    .start());
-        }
-        for (EmbeddedZooKeeper server : servers) {
-            server.awaitServing(AdminCluster.LONG);
-        }
-        HaNode a = nodes.startInSync("a", () -> TestNodes.node("a", "127.0.0.2:" + ports[0], directory.resolve("a")));
-        try (ConfigurationStore store = ZooKeeperConfigurationStore.connect("127.0.0.2:" + ports[0])) {
+        List<ZooKeeperProcess> members =
+                ZooKeeperProcess.ensemble(directory, 500, "127.0.0.2", "127.0.0.3", "127.0.0.4");
+        members.forEach(member -> servers.add(member.program().start()));
+        servers.forEach(ZooKeeperProcess::awaitServing);
+        String first = members.get(0).connectString();
+        HaNode a = nodes.startInSync("a", () -> TestNodes.node("a", first, directory.resolve("a")));
+        try (ConfigurationStore store = ZooKeeperConfigurationStore.connect(first)) {
             assertThat(store.servers().get(60, TimeUnit.SECONDS).values())
                     .containsExactly("127.0.0.2", "127.0.0.3", "127.0.0.4");
         }
         watch.awaitSafe("a", STORE_FRAGILE, STORE_SHARES_HOSTS);
 
-        servers.forEach(EmbeddedZooKeeper::close);
+        servers.forEach(Child::close);
 
         assertThat(a.continuity().risks())
                 .anyMatch(risk -> risk.kind() == STORE_FRAGILE && risk.problem().startsWith("the store cannot be read"))

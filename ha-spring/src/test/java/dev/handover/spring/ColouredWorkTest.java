@@ -102,7 +102,6 @@ class ColouredWorkTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // the embedded ZooKeeper
     void shouldMoveElectionsEventsLocksAndPollers(CapturedOutput output) throws Exception {
         Path classes = PageSource.compile(
                 directory,

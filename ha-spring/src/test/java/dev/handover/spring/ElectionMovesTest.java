@@ -36,7 +36,6 @@ import org.springframework.scheduling.annotation.Scheduled;
 /** What the moves of an election do to its runs, on the election of a node and on that of Curator. */
 @Timeout(180)
 @Tag(Tier.SYSTEM)
-@SuppressWarnings("deprecation") // the embedded ZooKeeper
 class ElectionMovesTest {
     /** What a call of a scheduled method does on this thread. */
     private static final ThreadLocal<Callable<?>> DURING_RUN = new ThreadLocal<>();

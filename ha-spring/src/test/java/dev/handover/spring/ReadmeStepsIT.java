@@ -93,7 +93,6 @@ class ReadmeStepsIT {
 
     @Test
     @Tag(Tier.EXTENDED)
-    @SuppressWarnings("deprecation") // the embedded ZooKeeper keeps working
     void shouldDoTheSameOnZooKeeperWithOnlyTheStoreChanged() throws Exception {
         try (EmbeddedZooKeeper server = EmbeddedZooKeeper.builder()
                 .dataDirectory(directory.resolve("zookeeper"))

@@ -20,12 +20,7 @@ class ArchitectureTest {
 
     @Test
     void shouldNeverEndTheJvm() {
-        noClasses()
-                .that()
-                .doNotBelongToAnyOf(DevelopmentZooKeeper.class) // a program of its own
-                .should()
-                .callMethod(System.class, "exit", int.class)
-                .check(classes);
+        noClasses().should().callMethod(System.class, "exit", int.class).check(classes);
         noClasses().should().callMethod(Runtime.class, "halt", int.class).check(classes);
     }
 }

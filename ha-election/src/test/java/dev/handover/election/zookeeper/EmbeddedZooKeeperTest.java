@@ -17,10 +17,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeoutException;
-import java.util.function.UnaryOperator;
 import org.apache.zookeeper.util.ServiceUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -145,46 +142,6 @@ class EmbeddedZooKeeperTest {
     }
 
     @Test
-    @Tag(Tier.ENSEMBLES)
-    void shouldServeWithTwoOfThreeAndNotWithOne() throws Exception {
-        List<EnsembleMember> members = EnsembleOfThree.members();
-        List<EmbeddedZooKeeper> servers = new ArrayList<>();
-        try {
-            servers.add(start(members, 1));
-            assertThatThrownBy(() -> servers.get(0).awaitServing(Duration.ofMillis(300)))
-                    .isInstanceOf(TimeoutException.class)
-                    .hasMessageContaining("more than half");
-            assertThat(servers.get(0).isServing()).isFalse();
-            servers.add(start(members, 2));
-            servers.add(start(members, 3));
-            for (EmbeddedZooKeeper server : servers) {
-                server.awaitServing(LIMIT);
-            }
-            try (ZooKeeperConfigurationStore store = ZooKeeperConfigurationStore.builder(
-                            servers.get(0).connectString())
-                    .operationTimeout(LIMIT)
-                    .build()) {
-                assertThat(Await.get(store.compareAndSet(GROUP, NOT_EXISTING, configuration(1, A))))
-                        .isInstanceOf(CasOutcome.Applied.class);
-                servers.get(1).close();
-                assertThat(Await.get(store.compareAndSet(GROUP, 0, configuration(2, A))))
-                        .isInstanceOf(CasOutcome.Applied.class);
-                servers.set(1, start(members, 2));
-                servers.get(1).awaitServing(LIMIT);
-                servers.get(2).close();
-                assertThat(Await.get(store.compareAndSet(GROUP, 1, configuration(3, A))))
-                        .isInstanceOf(CasOutcome.Applied.class);
-                servers.get(0).close();
-                Await.until("the last one does not serve alone", () -> !servers.get(1)
-                        .isServing());
-            }
-        } finally {
-            servers.forEach(EmbeddedZooKeeper::close);
-        }
-        assertThat(threadsOfServers()).isEmpty();
-    }
-
-    @Test
     void shouldRefuseBadOptions() throws Exception {
         assertThatThrownBy(() -> EmbeddedZooKeeper.builder().start())
                 .isInstanceOf(IllegalArgumentException.class)
@@ -195,52 +152,6 @@ class EmbeddedZooKeeperTest {
                         .start())
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("PT0S");
-        assertThatThrownBy(() -> EmbeddedZooKeeper.builder()
-                        .dataDirectory(directory)
-                        .ensemble(4, EnsembleOfThree.members())
-                        .start())
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("own id 4");
-        assertThatThrownBy(() -> EnsembleMember.of(1, "127.0.0.1", 0, 1, 2))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("port 0");
-        try (EmbeddedZooKeeper first = start(EnsembleOfThree.members(), 1)) {
-            assertThat(first.termination()).isNotDone();
-        }
-        List<EnsembleMember> members = EnsembleOfThree.members();
-        assertThatThrownBy(() -> EmbeddedZooKeeper.builder()
-                        .dataDirectory(directory.resolve("1"))
-                        .ensemble(2, members)
-                        .start())
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining("belongs to server id '1'");
-    }
-
-    @Test
-    @Tag(Tier.ENSEMBLES)
-    void shouldServeAtAddressesThatAreNotResolvedYet() throws Exception {
-        UnaryOperator<InetSocketAddress> byName =
-                at -> InetSocketAddress.createUnresolved(at.getHostString(), at.getPort());
-        List<EnsembleMember> members = EnsembleOfThree.members().stream()
-                .map(one -> new EnsembleMember(
-                        one.id(),
-                        byName.apply(one.clientAddress()),
-                        byName.apply(one.quorumAddress()),
-                        byName.apply(one.electionAddress())))
-                .toList();
-        try (EmbeddedZooKeeper first = start(members, 1);
-                EmbeddedZooKeeper second = start(members, 2)) {
-            first.awaitServing(LIMIT);
-            second.awaitServing(LIMIT);
-        }
-    }
-
-    private EmbeddedZooKeeper start(List<EnsembleMember> members, int id) throws IOException {
-        return EmbeddedZooKeeper.builder()
-                .dataDirectory(directory.resolve(String.valueOf(id)))
-                .ensemble(id, members)
-                .tickTime(Duration.ofMillis(200))
-                .start();
     }
 
     /** Where the compiler would warn of a close within try-with-resources: closing twice is what is tested. */

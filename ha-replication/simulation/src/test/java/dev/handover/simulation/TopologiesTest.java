@@ -54,7 +54,7 @@ class TopologiesTest {
         settings.readLease = reads == Reads.ROUND_TRIP ? Duration.ZERO : Duration.ofMillis(500);
         settings.followerLeases = reads == Reads.FOLLOWER_LEASES;
         try {
-            return Optional.of(settings.resolve(store, settings.disposable, ""));
+            return Optional.of(settings.resolve(store, settings.disposable));
         } catch (IllegalArgumentException refusal) {
             assertThat(refusal).as("names a remedy").hasMessageMatching("(?s).*(remove|call).*");
             return Optional.empty();

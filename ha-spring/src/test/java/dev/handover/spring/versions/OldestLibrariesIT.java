@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -118,9 +117,7 @@ class OldestLibrariesIT {
         return build.application(project, BOOT_2, "Parts")
                 .env("AWS_EC2_METADATA_DISABLED", "true")
                 .with("127.0.0.1:" + port)
-                .with(Stream.generate(() -> String.valueOf(FreePort.next()))
-                        .limit(9)
-                        .toList())
+                .with(String.valueOf(FreePort.next()))
                 .succeed();
     }
 
@@ -133,8 +130,6 @@ class OldestLibrariesIT {
                         "dev.handover.logging.internal.Loggers", // creates the next one only with SLF4J 2
                         "dev.handover.logging.internal.OneLineLogger",
                         "dev.handover.netty.internal.EventLoops$Netty42",
-                        "dev.handover.election.zookeeper.internal.EnsembleServer", // refuses to run the next one
-                        "dev.handover.election.zookeeper.internal.EnsemblePeer$Admission",
                         "dev.handover.election.zookeeper.ZooKeeperOperation$1"); // a switch skips missing constants
         assertThat(build.linkageProblems("spring", BOOT_3).keySet())
                 .noneMatch(name -> name.contains(".shedlock.") || name.contains("ShedLock"));
@@ -145,7 +140,7 @@ class OldestLibrariesIT {
         assertThat(parts("oldest"))
                 .contains("WARN parts.Parts - all\\nof it on 1 line", "IOException: its\\ncause")
                 .contains("map works", "cron works", "prometheus works", "guard works", "s3 works")
-                .contains("store works: moved", "election works", "ensemble: Handover needs ZooKeeper 3.9")
+                .contains("store works: moved", "election works")
                 .doesNotContain("ERROR dev.handover");
     }
 

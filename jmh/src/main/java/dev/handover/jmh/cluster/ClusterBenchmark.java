@@ -52,7 +52,6 @@ public final class ClusterBenchmark {
         }
     }
 
-    @SuppressWarnings("deprecation") // a ZooKeeper without an installation
     private void run() throws Exception {
         if (contenders().anyMatch(Contender::needsZooKeeper)) {
             try (EmbeddedZooKeeper zooKeeper = EmbeddedZooKeeper.builder()

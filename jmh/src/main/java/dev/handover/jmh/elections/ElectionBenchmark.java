@@ -21,7 +21,6 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** Measures how soon work goes on after a leader has gone, and what many jobs cost. Prints Markdown tables. */
-@SuppressWarnings("deprecation") // the embedded ZooKeeper keeps working
 public final class ElectionBenchmark {
 
     public static final String COMMAND = "elections";

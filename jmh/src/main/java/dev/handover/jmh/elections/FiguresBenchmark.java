@@ -19,7 +19,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /** Measures each {@link Figure}, prints a table, and ends with 1 if a median is far worse than the manual's. */
-@SuppressWarnings("deprecation") // the embedded ZooKeeper keeps working
 public final class FiguresBenchmark {
 
     public static final String COMMAND = "figures";

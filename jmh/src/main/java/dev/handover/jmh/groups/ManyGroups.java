@@ -42,7 +42,6 @@ import org.HdrHistogram.Histogram;
  * real logs, Netty over loopback and an embedded ZooKeeper all run in this JVM. Each number of groups begins with empty
  * directories, and the first one is the baseline.
  */
-@SuppressWarnings("deprecation") // a ZooKeeper without an installation
 public final class ManyGroups {
     private static final Duration WAIT = Duration.ofMinutes(2);
     private static final int NODES = 3;

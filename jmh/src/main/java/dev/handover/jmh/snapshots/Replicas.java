@@ -23,7 +23,6 @@ import java.util.stream.Stream;
  * Replicas of one group in this JVM, with logs on disk, Netty over loopback and an embedded ZooKeeper. They take
  * snapshots on request, and keep no more log than necessary.
  */
-@SuppressWarnings("deprecation") // a ZooKeeper without an installation
 final class Replicas implements AutoCloseable {
     static final GroupId GROUP = GroupId.of("bench");
     private static final Duration WAIT = Duration.ofMinutes(10);

@@ -8,7 +8,6 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 
@@ -75,9 +74,6 @@ public final class KvMain {
             ready.start();
             stopped.await();
             Thread.sleep(LAST_ANSWERS_MILLIS); // time for the answers that tell clients that nothing was executed
-        } catch (TimeoutException e) {
-            LOG.error("{}/{} cannot start: {}", options.group(), options.id(), e.getMessage());
-            exitCode.set(FAILED);
         } catch (IOException | UncheckedIOException e) {
             LOG.error("{}/{} cannot start: {}", options.group(), options.id(), IoErrors.reason(e));
             exitCode.set(FAILED);

@@ -27,6 +27,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One complete node. It consists of the embedded ZooKeeper if there is one, the node, its replica, and the front end.
+ * One complete node. It consists of  the node, its replica, and the front end.
  */
 final class KvServer implements AutoCloseable {
     /** Additional groups on the same node. */
@@ -77,7 +78,6 @@ final class KvServer implements AutoCloseable {
     private final Deque<AutoCloseable> opened = new ConcurrentLinkedDeque<>();
     private final CompletableFuture<String> fault = new CompletableFuture<>();
     private final KvStateMachine store = new KvStateMachine();
-    private volatile @Nullable String embeddedAddress;
     private volatile @Nullable NettyTransport transport;
     private volatile @Nullable HaNode node;
     private volatile @Nullable ReplicatedLog log;
@@ -100,7 +100,7 @@ final class KvServer implements AutoCloseable {
      *
      * @throws IOException if an address or the data directory cannot be used
      */
-    void start() throws IOException, InterruptedException, TimeoutException {
+    void start() throws IOException {
         HaNode.Builder settings = HaNode.builder(options.id());
         String voters = options.voters();
         if (voters == null) {
@@ -178,12 +178,8 @@ final class KvServer implements AutoCloseable {
         }
     }
 
-    private ConfigurationStore connectToZooKeeper() throws IOException, InterruptedException, TimeoutException {
-        String servers = options.zooKeeper();
-        if (servers == null) {
-            servers = LegacyZooKeeperOption.start(options, this::keep);
-            embeddedAddress = servers;
-        }
+    private ConfigurationStore connectToZooKeeper() {
+        String servers = Objects.requireNonNull(options.zooKeeper(), "--zookeeper");
         return keep(ZooKeeperConfigurationStore.builder(servers)
                 .access(options.access())
                 .build());
@@ -239,8 +235,7 @@ final class KvServer implements AutoCloseable {
         if (port != null) {
             line += " ops=" + text(port.address());
         }
-        String embedded = embeddedAddress;
-        return embedded == null ? line : line + " zookeeper=" + embedded;
+        return line;
     }
 
     /**

@@ -35,9 +35,8 @@ import org.jspecify.annotations.Nullable;
  * @param resp where Redis clients connect; port 0 takes a free one
  * @param peer where the other nodes connect; port 0 takes a free one
  * @param voters the nodes that keep the configuration; null if ZooKeeper does
- * @param zooKeeper connect string; null if embedded, or with voters
+ * @param zooKeeper connect string; null with voters
  * @param access credentials for ZooKeeper
- * @param embeddedPort port of the embedded ZooKeeper; 0 takes a free one
  * @param timeout no command takes longer
  * @param maxClients connections of clients at a time
  * @param failureTimeout a silent leader is given up after it
@@ -68,7 +67,6 @@ record Options(
         @Nullable String voters,
         @Nullable String zooKeeper,
         ZooKeeperAccess access,
-        int embeddedPort,
         Duration timeout,
         int maxClients,
         Duration failureTimeout,
@@ -92,7 +90,7 @@ record Options(
     static final String USAGE =
             "usage: java -jar kv-server.jar --id NAME --group NAME --data DIRECTORY --resp HOST:PORT"
                     + " --peer HOST:PORT --voters ID=HOST:PORT,...|self"
-                    + " | --zookeeper HOST:PORT[,...]|embedded[:PORT]"
+                    + " | --zookeeper HOST:PORT[,...]"
                     + " [--zookeeper-username NAME --zookeeper-password FILE]"
                     + " [--timeout 5s] [--max-clients 10000] [--failure-timeout 500ms] [--min-in-sync 1] [--spare 0|1] [--replicas N] [--learner no]"
                     + " [--priority 0] [--zone NAME] [--snapshot-interval 60m] [--snapshot-margin 65536] [--segment-size 64m] [--disk-reserve 64m]"
@@ -112,9 +110,7 @@ record Options(
               --peer HOST:PORT        where the other nodes connect; not a wildcard address
               --voters LIST           the nodes that keep the group's configuration, with their --peer addresses, such as
                                       a=host1:7101,b=host2:7101,c=host3:7101; the same on all nodes. 'self' for a single node
-              --zookeeper SERVERS     instead of --voters: connect string, or 'embedded' for a ZooKeeper within this process (port 2181 of
-                                      127.0.0.1, or embedded:PORT; its data below --data).
-                                      'embedded' is deprecated: use --voters
+              --zookeeper SERVERS     instead of --voters: connect string
               --zookeeper-username NAME  user that ZooKeeper knows; only that user can use what this node stores there. The
                                       same on all nodes; default: none, and everybody can
               --zookeeper-password FILE  the user's password, the one line in it
@@ -156,7 +152,6 @@ record Options(
             Times are numbers with ms, s or m, sizes numbers with k, m or g. stdout gets one line when the server serves; logs go to stderr.
             Exit codes: 0 stopped in order, 1 could not start or stop, 2 wrong options, 3 the replica has stopped itself.""";
 
-    private static final String ZOOKEEPER_PORT = "2181";
     private static final Set<String> NAMES = Set.of(
             "--id",
             "--group",
@@ -212,8 +207,7 @@ record Options(
             }
         }
         String voters = voters(values);
-        String zooKeeper = voters == null ? required(values, "--zookeeper", Options::servers) : "";
-        boolean embedded = isEmbedded(zooKeeper);
+        String zooKeeper = voters == null ? required(values, "--zookeeper", ConnectStrings::check) : null;
         boolean opsTls = optional(values, "--ops-tls", "no", Options::yes);
         if (opsTls && !(values.containsKey("--ops") && values.containsKey("--tls-certificate"))) {
             throw new IllegalArgumentException("--ops-tls 'yes': needs --ops, and a certificate: --tls-certificate");
@@ -225,9 +219,8 @@ record Options(
                 required(values, "--resp", Options::address),
                 required(values, "--peer", Options::address),
                 voters,
-                embedded || voters != null ? null : zooKeeper,
-                access(values, embedded),
-                embedded ? port(zooKeeper.contains(":") ? zooKeeper.substring(9) : ZOOKEEPER_PORT) : 0,
+                zooKeeper,
+                access(values),
                 optional(values, "--timeout", "5s", value -> time(value, Duration.ofMillis(50), Duration.ofMinutes(5))),
                 optional(values, "--max-clients", "10000", value -> number(value, 1, 1_000_000)),
                 optional(
@@ -331,15 +324,11 @@ record Options(
         }
     }
 
-    private static ZooKeeperAccess access(Map<String, String> values, boolean embedded) {
+    private static ZooKeeperAccess access(Map<String, String> values) {
         if (!values.containsKey("--zookeeper-username") && !values.containsKey("--zookeeper-password")) {
             return ZooKeeperAccess.OPEN;
         }
         String password = required(values, "--zookeeper-password", Options::line);
-        if (embedded) {
-            throw new IllegalArgumentException(
-                    "--zookeeper-username is for a ZooKeeper of its own, not for an embedded one");
-        }
         return required(values, "--zookeeper-username", user -> ZooKeeperAccess.digest(user, password));
     }
 
@@ -410,24 +399,6 @@ record Options(
             throw new IllegalArgumentException("host '" + host + "' is not known");
         }
         return address;
-    }
-
-    private static boolean isEmbedded(String value) {
-        return value.equals("embedded") || value.startsWith("embedded:");
-    }
-
-    private static String servers(String value) {
-        if (isEmbedded(value)) {
-            if (value.contains(":")) {
-                port(value.substring("embedded:".length()));
-            }
-            return value;
-        }
-        if (value.startsWith("embed")) { // a host could be called so, but hardly is
-            throw new IllegalArgumentException(
-                    "expected HOST:PORT[,HOST:PORT...] or embedded[:PORT], such as 127.0.0.1:2181");
-        }
-        return ConnectStrings.check(value);
     }
 
     private static int port(String value) {

@@ -5,7 +5,7 @@ import dev.handover.FreePort;
 import dev.handover.ProjectFiles;
 import dev.handover.election.zookeeper.internal.DevelopmentZooKeeper;
 import dev.handover.harness.Child;
-import dev.handover.harness.Program;
+import dev.handover.harness.ZooKeeperProcess;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -97,25 +97,22 @@ public final class KvCluster implements AutoCloseable {
                 .collect(Collectors.joining(","));
     }
 
-    /**
-     * ZooKeeper's process, to be killed, paused and resumed. With {@link Builder#embeddedZooKeeper} or voters there is
-     * none.
-     */
+    /** ZooKeeper's process, to be killed, paused and resumed. With voters there is none. */
     public Child zooKeeper() {
         return zooKeeper;
     }
 
     /** Starts ZooKeeper again after it was killed, on its old port and data. */
     public void startZooKeeper() throws IOException {
-        zooKeeper = Program.of(Program.JAVA, "-Xmx128m", "-XX:TieredStopAtLevel=1", SharedClasses.option(jar()))
-                .with("-cp", jar().toString(), DevelopmentZooKeeper.class.getName())
-                .with(directory().resolve("zookeeper").toString(), connectString())
+        zooKeeper = ZooKeeperProcess.alone(
+                        directory().resolve("zookeeper"), placement().zooKeeperHost(), zooKeeperPort)
+                .program()
                 .errorsTo(directory().resolve("zookeeper.log"))
                 .start();
-        awaitReady(zooKeeper);
+        ZooKeeperProcess.awaitServing(zooKeeper);
     }
 
-    /** Returns the line that a kv-server or its ZooKeeper prints when it serves. */
+    /** Returns the line that a kv-server prints when it serves. */
     public static String awaitReady(Child server) {
         return server.awaitLine("'ready'", line -> line.startsWith("ready"));
     }
@@ -211,13 +208,11 @@ public final class KvCluster implements AutoCloseable {
     }
 
     /** Returns the option that names the configuration store. */
-    List<String> storeFor(KvNode node) {
+    List<String> store() {
         if (options.voters) {
             return List.of("--voters", voters());
         }
-        return List.of(
-                "--zookeeper",
-                options.embedded && node == nodes.get(0) ? "embedded:" + zooKeeperPort : connectString());
+        return List.of("--zookeeper", connectString());
     }
 
     Path opsToken() {
@@ -225,7 +220,7 @@ public final class KvCluster implements AutoCloseable {
     }
 
     private void startAll() throws IOException {
-        if (!options.embedded && !options.voters) {
+        if (!options.voters) {
             startZooKeeper();
         }
         if (options.opsPorts) {
@@ -253,7 +248,6 @@ public final class KvCluster implements AutoCloseable {
     public static final class Builder {
         private final Path directory;
         private int nodes = 3;
-        private boolean embedded;
         private boolean voters;
         private boolean opsPorts;
         private boolean sideGroups;
@@ -291,12 +285,6 @@ public final class KvCluster implements AutoCloseable {
         /** Every node carries small groups as well, see {@link SideGroups}. */
         public Builder sideGroups() {
             sideGroups = true;
-            return this;
-        }
-
-        /** ZooKeeper runs within the first node. */
-        public Builder embeddedZooKeeper() {
-            embedded = true;
             return this;
         }
 

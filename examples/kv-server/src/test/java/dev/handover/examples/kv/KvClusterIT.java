@@ -245,23 +245,6 @@ class KvClusterIT {
     }
 
     @Test
-    void shouldServeAloneWithAnEmbeddedZooKeeper() throws IOException {
-        try (KvCluster cluster =
-                KvCluster.in(directory).nodes(1).embeddedZooKeeper().start()) {
-            KvNode node = cluster.leader();
-            assertThat(node.awaitReady())
-                    .isEqualTo("ready resp=127.0.0.1:" + node.respPort() + " peer=127.0.0.1:" + node.peerPort()
-                            + " zookeeper=" + cluster.connectString());
-            assertThat(node.call("SET", "k", "v")).isEqualTo("+OK");
-            node.kill();
-            node.start();
-            node.awaitReady();
-            assertThat(node.call("GET", "k")).isEqualTo("\"v\"");
-            assertThat(node.stop()).isZero();
-        }
-    }
-
-    @Test
     void shouldExitWithTwoAndAUsageLineOnWrongOptions() throws IOException {
         Path log = directory.resolve("wrong.log");
         Program server = Program.java("-jar", KvCluster.jar().toString(), "--id", "not a name", "--zookeeper", "x:1");

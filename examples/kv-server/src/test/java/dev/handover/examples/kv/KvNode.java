@@ -82,7 +82,7 @@ public final class KvNode {
         arguments.addAll(cluster.program());
         arguments.addAll(List.of("--id", id, "--group", "kv", "--data", data().toString()));
         arguments.addAll(List.of("--resp", host + ":" + respPort, "--peer", host + ":" + peerPort));
-        arguments.addAll(cluster.storeFor(this));
+        arguments.addAll(cluster.store());
         arguments.addAll(cluster.serverOptions());
         if (cluster.hasOpsPorts()) {
             arguments.addAll(List.of("--ops", host + ":" + opsPort));

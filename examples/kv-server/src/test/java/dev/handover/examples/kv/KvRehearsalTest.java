@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.Tier;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,17 +31,30 @@ class KvRehearsalTest {
     @TempDir
     Path archive;
 
-    private List<String> options(String id, String zooKeeper, Path store, String... more) {
-        List<String> all = LocalServer.options(id, directory.resolve("data-" + id), zooKeeper, more);
+    private EmbeddedZooKeeper zooKeeper;
+
+    @BeforeEach
+    void startZooKeeper() throws IOException {
+        zooKeeper = EmbeddedZooKeeper.builder()
+                .dataDirectory(directory.resolve("zookeeper"))
+                .start();
+    }
+
+    @AfterEach
+    void stopZooKeeper() {
+        zooKeeper.close();
+    }
+
+    private List<String> options(String id, Path store, String... more) {
+        List<String> all = LocalServer.options(id, directory.resolve("data-" + id), zooKeeper.connectString(), more);
         all.addAll(List.of("--archive", "file:" + store));
         return all;
     }
 
     /** Gives the exit code. */
-    private int rehearse(KvServer server, Path log) {
-        String zooKeeper = "127.0.0.1:" + address(server, "zookeeper").getPort();
+    private int rehearse(Path log) {
         return Program.java(KvMain.class, "-Dlogback.configurationFile=logback.xml") // writes to stderr
-                .with(options("b", zooKeeper, archive, "--rehearse", "yes"))
+                .with(options("b", archive, "--rehearse", "yes"))
                 .errorsTo(log)
                 .run()
                 .exitCode();
@@ -53,7 +69,7 @@ class KvRehearsalTest {
     @Test
     void shouldRestoreTheArchivedGroupWithoutJoiningIt() throws Exception {
         Path log = directory.resolve("rehearsal.log");
-        try (KvServer server = new KvServer(Options.parse(options("a", "embedded:0", archive)))) {
+        try (KvServer server = new KvServer(Options.parse(options("a", archive)))) {
             server.start();
             server.awaitServing();
             try (RawClient client = new RawClient(address(server, "resp"))) {
@@ -61,7 +77,7 @@ class KvRehearsalTest {
                 assertThat(client.call("SET", "greeting", "hello")).isEqualTo("+OK");
             }
             Await.despiteExceptions("something is archived", this::isArchived);
-            assertThat(rehearse(server, log)).as("see %s", log).isZero();
+            assertThat(rehearse(log)).as("see %s", log).isZero();
             assertThat(directory.resolve("data-b")).doesNotExist();
         }
     }
@@ -70,10 +86,10 @@ class KvRehearsalTest {
     void shouldFailWhenNothingIsArchived() throws Exception {
         Path log = directory.resolve("rehearsal.log");
         Path other = Files.createDirectory(directory.resolve("other"));
-        try (KvServer server = new KvServer(Options.parse(options("a", "embedded:0", other)))) {
+        try (KvServer server = new KvServer(Options.parse(options("a", other)))) {
             server.start();
             server.awaitServing();
-            assertThat(rehearse(server, log)).isEqualTo(1);
+            assertThat(rehearse(log)).isEqualTo(1);
             assertThat(Files.readString(log)).contains("the archive has nothing of group kv");
         }
     }

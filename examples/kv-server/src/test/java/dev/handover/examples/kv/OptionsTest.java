@@ -104,13 +104,6 @@ class OptionsTest {
     }
 
     @Test
-    void shouldTakeAnEmbeddedZooKeeper() {
-        assertThat(instead("--zookeeper", "embedded").zooKeeper()).isNull();
-        assertThat(instead("--zookeeper", "embedded").embeddedPort()).isEqualTo(2181);
-        assertThat(instead("--zookeeper", "embedded:0").embeddedPort()).isZero();
-    }
-
-    @Test
     void shouldTakeCredentialsForZooKeeper(@TempDir Path directory) throws Exception {
         assertThat(with().access()).isSameAs(ZooKeeperAccess.OPEN);
         Path password = Files.writeString(directory.resolve("password"), "secret\n");
@@ -138,7 +131,6 @@ class OptionsTest {
                 "--peer|127.0.0.1:65536|--peer '127.0.0.1:65536': expected 0 to 65535",
                 "--resp|no.such.host.invalid:1|--resp 'no.such.host.invalid:1': host 'no.such.host.invalid' is not known",
                 "--zookeeper|zk1:2181,zk2:x|--zookeeper 'zk1:2181,zk2:x': connect string 'zk1:2181,zk2:x' cannot be used: 'zk2:x' is not host:port*",
-                "--zookeeper|embeded|--zookeeper 'embeded': expected HOST:PORT[,HOST:PORT...] or embedded[:PORT]*",
                 "--timeout|5|--timeout '5': expected a number with ms, s or m, such as 500ms",
                 "--timeout|1ms|--timeout '1ms': expected 50ms to 300000ms",
                 "--max-clients|0|--max-clients '0': expected 1 to 1000000",

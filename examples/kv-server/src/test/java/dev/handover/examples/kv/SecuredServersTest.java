@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.ProjectFiles;
 import dev.handover.Tier;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.harness.Program;
 import dev.handover.netty.TlsOptions;
 import java.io.IOException;
@@ -20,6 +21,8 @@ import java.time.Duration;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,17 +36,31 @@ class SecuredServersTest {
     @TempDir
     Path directory;
 
+    private EmbeddedZooKeeper zooKeeper;
+
+    @BeforeEach
+    void startZooKeeper() throws IOException {
+        zooKeeper = EmbeddedZooKeeper.builder()
+                .dataDirectory(directory.resolve("zookeeper"))
+                .start();
+    }
+
+    @AfterEach
+    void stopZooKeeper() {
+        zooKeeper.close();
+    }
+
     private void makeCertificates() {
         Path script = ProjectFiles.ROOT.resolve("examples/kv-server/make-certificates");
         Program.of(script.toString(), directory.toString(), "a=127.0.0.1,localhost", "b")
                 .succeed();
     }
 
-    private KvServer server(String id, String zooKeeper) {
+    private KvServer server(String id) {
         return new KvServer(Options.parse(LocalServer.options(
                 id,
                 directory.resolve("data-" + id),
-                zooKeeper,
+                zooKeeper.connectString(),
                 "--failure-timeout",
                 "10s", // nobody takes over on a busy machine
                 "--timeout",
@@ -63,10 +80,10 @@ class SecuredServersTest {
     @Test
     void shouldServeTheSameKeysWithTlsBetweenThem() throws Exception {
         makeCertificates();
-        try (KvServer a = server("a", "embedded:0")) {
+        try (KvServer a = server("a")) {
             a.start();
             a.awaitServing();
-            try (KvServer b = server("b", "127.0.0.1:" + address(a, "zookeeper").getPort())) {
+            try (KvServer b = server("b")) {
                 b.start();
                 b.awaitServing();
                 try (RawClient toB = new RawClient(address(b, "resp"));
@@ -111,7 +128,7 @@ class SecuredServersTest {
         assertThatThrownBy(() -> Options.parse(LocalServer.options(
                         "b",
                         directory.resolve("data"),
-                        "embedded",
+                        zooKeeper.connectString(),
                         "--tls-certificate",
                         directory.resolve("b.crt").toString(),
                         "--tls-key",

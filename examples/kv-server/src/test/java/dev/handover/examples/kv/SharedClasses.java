@@ -37,7 +37,7 @@ final class SharedClasses {
                 .with("-jar", jar.toString(), "--id", "a", "--group", "kv")
                 .with("--data", directory.resolve("a").toString())
                 .with("--resp", "127.0.0.1:" + FreePort.next(), "--peer", "127.0.0.1:" + FreePort.next())
-                .with("--zookeeper", "embedded:" + FreePort.next());
+                .with("--voters", "self");
         try (Child server = program.errorsTo(log).start()) {
             KvCluster.awaitReady(server);
             server.terminate();

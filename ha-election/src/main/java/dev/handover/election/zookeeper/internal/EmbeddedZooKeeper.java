@@ -16,7 +16,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
 import org.apache.zookeeper.server.NIOServerCnxnFactory;
 import org.apache.zookeeper.server.PurgeTxnLog;
 import org.apache.zookeeper.server.ServerCnxnFactory;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Runs a ZooKeeper server inside the application, for development and for installations without a separate ZooKeeper:
+ * Runs a ZooKeeper server inside the application, for development:
  *
  * <pre>{@code
  * try (EmbeddedZooKeeper zooKeeper = EmbeddedZooKeeper.builder()
@@ -37,10 +36,7 @@ import org.slf4j.Logger;
  * }
  * }</pre>
  *
- * <p>A single server is a single point of failure for failovers, but not for writes. Three applications with one
- * {@linkplain Builder#ensemble member of an ensemble} each survive the loss of any one of them. A member with an empty
- * data directory copies the data of the others before it votes, so that an acknowledged write cannot be outvoted. If no
- * member has data, they start a new ensemble.
+ * <p>It is a single point of failure for failovers, but not for writes.
  *
  * <p>The server never ends the JVM: where ZooKeeper would call {@code System.exit}, {@link #termination()} completes
  * instead. This holds for all ZooKeeper code in the JVM from the first start on. It opens only the ports that it was
@@ -49,11 +45,7 @@ import org.slf4j.Logger;
  * not supported. Methods may be called from any thread.
  *
  * <p>The server has no TLS and no access control, so only the applications may reach its ports.
- *
- * @deprecated New applications need no ZooKeeper: use {@code HaNode.builder(...).voters("self")} for development, and
- *     name three nodes in production. This class continues to work.
  */
-@Deprecated
 public final class EmbeddedZooKeeper implements AutoCloseable {
     private static final Logger LOG = Loggers.of(EmbeddedZooKeeper.class);
     private static final AtomicInteger NUMBER = new AtomicInteger();
@@ -75,8 +67,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
 
     private final Path dataDirectory;
     private final ProcessLock lock;
-    private final EmbeddedServer server;
-    private final String fixedConnectString;
+    private final StandaloneServer server;
     private final InetSocketAddress clientAddress;
     private final ThreadGroup group;
     private final Thread caretaker;
@@ -94,24 +85,13 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
             if (System.getProperty("zookeeper.preAllocSize") == null) {
                 FileTxnLog.setPreallocSize(PREALLOCATED_BYTES); // the default of 64 MiB makes every start slow
             }
-            File directory = dataDirectory.toFile();
-            EnsembleMember self = builder.self();
-            int tickMillis = Math.toIntExact(builder.tickTime.toMillis());
-            int maxSessionMillis = Math.toIntExact(builder.maxSessionTimeout.toMillis());
-            if (self == null) {
-                clientAddress = builder.clientAddress;
-                fixedConnectString = "";
-                server = new StandaloneServer(
-                        directory, clientAddress, builder.maxClientConnections, tickMillis, maxSessionMillis);
-            } else {
-                clientAddress = self.clientAddress();
-                fixedConnectString = builder.ensemble.stream()
-                        .map(member -> EnsembleMember.hostPort(
-                                member.clientAddress(), member.clientAddress().getPort()))
-                        .collect(Collectors.joining(","));
-                server = new EnsembleServer(
-                        directory, self, builder.ensemble, builder.maxClientConnections, tickMillis, maxSessionMillis);
-            }
+            clientAddress = builder.clientAddress;
+            server = new StandaloneServer(
+                    dataDirectory.toFile(),
+                    clientAddress,
+                    builder.maxClientConnections,
+                    Math.toIntExact(builder.tickTime.toMillis()),
+                    Math.toIntExact(builder.maxSessionTimeout.toMillis()));
         } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;
@@ -133,14 +113,12 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
                 + (termination.isDone() ? ", ended" : "") + "]";
     }
 
-    /**
-     * Returns {@code host:port} of this server, or of all members of its ensemble, for {@code
-     * ZooKeeperConfigurationStore.connect}.
-     */
+    /** Returns {@code host:port} of this server, for {@code ZooKeeperConfigurationStore.connect}. */
     public String connectString() {
-        return fixedConnectString.isEmpty()
-                ? EnsembleMember.hostPort(clientAddress, server.clientPort())
-                : fixedConnectString;
+        boolean wildcard =
+                clientAddress.getAddress() != null && clientAddress.getAddress().isAnyLocalAddress();
+        String host = wildcard ? "localhost" : clientAddress.getHostString();
+        return (host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + clientPort();
     }
 
     /** Returns the port to which clients of this server connect. */
@@ -148,21 +126,15 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
         return server.clientPort();
     }
 
-    /** Returns the number of clients that are connected to this server now. */
-    public int connections() {
-        return server.connections();
-    }
-
-    /** Returns whether the server answers clients now. A member of an ensemble does so only while there is a quorum. */
+    /** Returns whether the server answers clients now. */
     public boolean isServing() {
         return !stopRequested.isDone() && server.isServing();
     }
 
     /**
-     * Blocks until the server answers clients for the first time. A member of an ensemble waits for the others here, so
-     * start all of them first.
+     * Blocks until the server answers clients for the first time.
      *
-     * @throws TimeoutException if it does not answer in time; the message says what is missing
+     * @throws TimeoutException if it does not answer in time
      * @throws IOException if the server has failed or was closed meanwhile
      */
     public void awaitServing(Duration timeout) throws IOException, InterruptedException, TimeoutException {
@@ -171,13 +143,8 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
         } catch (ExecutionException e) {
             throw new IOException(IoErrors.reason(cause(e)), e);
         } catch (TimeoutException e) {
-            throw new TimeoutException("The embedded ZooKeeper at " + connectString() + " does not serve after "
-                    + timeout
-                    + (fixedConnectString.isEmpty()
-                            ? ""
-                            : "; are more than half of its members running and reachable? One with an empty "
-                                    + "data directory counts once it has copied the others' data.")
-                    + (server.hindrance().isEmpty() ? "" : " Now " + server.hindrance()));
+            throw new TimeoutException(
+                    "The embedded ZooKeeper at " + connectString() + " does not serve after " + timeout);
         }
     }
 
@@ -392,8 +359,6 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
     public static final class Builder {
         private @Nullable Path dataDirectory;
         private InetSocketAddress clientAddress = new InetSocketAddress("127.0.0.1", 0);
-        private int ownId;
-        private List<EnsembleMember> ensemble = List.of();
         private Duration tickTime = Duration.ofMillis(500);
         private Duration maxSessionTimeout = Duration.ofSeconds(60);
         private int maxClientConnections = 1000;
@@ -407,7 +372,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
         }
 
         /**
-         * Sets the address for clients of a single server; default 127.0.0.1 and a free port. Port 0 means any free
+         * Sets the address for clients; default 127.0.0.1 and a free port. Port 0 means any free
          * port.
          */
         public Builder clientAddress(String host, int port) {
@@ -416,21 +381,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
         }
 
         /**
-         * Makes the server a member of an ensemble. The list must be the same in all applications. With three members
-         * any one may fail, with two none.
-         *
-         * @param newOwnId id of this member in the list
-         */
-        public Builder ensemble(int newOwnId, List<EnsembleMember> members) {
-            ownId = newOwnId;
-            ensemble = List.copyOf(members);
-            return this;
-        }
-
-        /**
-         * Sets ZooKeeper's unit of time; default 500 ms. Sessions last at least two ticks, and a follower that is
-         * silent for eight ticks is dropped. Too short: pauses break up the ensemble; too long: it takes longer to
-         * notice a failed member or client.
+         * Sets ZooKeeper's unit of time; default 500 ms. Sessions last at least two ticks.
          */
         public Builder tickTime(Duration newTickTime) {
             tickTime = newTickTime;
@@ -475,20 +426,6 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
                 throw new IllegalArgumentException("max client connections " + maxClientConnections + " is below 1");
             }
             return new EmbeddedZooKeeper(this, directory).startUp();
-        }
-
-        private @Nullable EnsembleMember self() {
-            if (ensemble.isEmpty()) {
-                return null;
-            }
-            if (ensemble.stream().map(EnsembleMember::id).distinct().count() != ensemble.size()) {
-                throw new IllegalArgumentException("ensemble " + ensemble + " has an id twice");
-            }
-            return ensemble.stream()
-                    .filter(member -> member.id() == ownId)
-                    .findFirst()
-                    .orElseThrow(() ->
-                            new IllegalArgumentException("own id " + ownId + " is not in the ensemble " + ensemble));
         }
     }
 

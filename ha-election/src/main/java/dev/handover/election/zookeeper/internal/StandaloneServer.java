@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A server without an ensemble. It does what ZooKeeper's own main class does, without metrics, admin server, JMX and
  * exit.
  */
-final class StandaloneServer implements EmbeddedServer {
+final class StandaloneServer {
     private final InetSocketAddress clientAddress;
     private final int maxClientConnections;
     private final FileTxnSnapLog log;
@@ -34,34 +34,28 @@ final class StandaloneServer implements EmbeddedServer {
         log.setServerStats(server.serverStats());
     }
 
-    @Override
-    public void start() throws IOException, InterruptedException {
+    /** Opens its port and starts to work. */
+    void start() throws IOException, InterruptedException {
         connections.configure(clientAddress, maxClientConnections);
         connections.startup(server);
     }
 
-    @Override
-    public boolean isServing() {
+    boolean isServing() {
         return server.isRunning();
     }
 
-    @Override
-    public @Nullable String death() {
+    /** Returns why the server has failed; null if it has not. */
+    @Nullable
+    String death() {
         return server.failed ? "a thread of the server has failed; the log of org.apache.zookeeper says which" : null;
     }
 
-    @Override
-    public int connections() {
-        return connections.getNumAliveConnections();
-    }
-
-    @Override
-    public int clientPort() {
+    int clientPort() {
         return connections.getLocalPort();
     }
 
-    @Override
-    public void stop() throws IOException {
+    /** Closes ports and files, and asks its threads to end. May also be called after a failed start. */
+    void stop() throws IOException {
         connections.shutdown();
         server.shutdown(true);
         log.close();

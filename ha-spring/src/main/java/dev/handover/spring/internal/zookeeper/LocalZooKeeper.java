@@ -24,7 +24,6 @@ import org.springframework.core.NestedExceptionUtils;
  * port there; further instances on this host connect to it. The port stays the same over restarts if it is still free,
  * so that the other instances find the server again.
  */
-@SuppressWarnings("deprecation") // the embedded ZooKeeper keeps working
 public final class LocalZooKeeper implements AutoCloseable {
     private static final Logger LOG = Loggers.of(LocalZooKeeper.class);
     private static final String HOST = "127.0.0.1";

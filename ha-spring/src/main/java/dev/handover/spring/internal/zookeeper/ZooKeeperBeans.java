@@ -35,7 +35,6 @@ import org.springframework.core.env.Environment;
 
 /** The beans that need ZooKeeper. {@code HandoverAutoConfiguration} imports them, so they have its conditions. */
 @Configuration(value = "handoverZooKeeperBeans", proxyBeanMethods = false)
-@SuppressWarnings("deprecation") // the embedded ZooKeeper keeps working
 final class ZooKeeperBeans {
     private static final Duration EMBEDDED_START = Duration.ofSeconds(30);
 

@@ -6,6 +6,7 @@ import dev.handover.examples.kv.KvCluster;
 import dev.handover.harness.Child;
 import dev.handover.harness.Network;
 import dev.handover.harness.Program;
+import dev.handover.harness.ZooKeeperProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,12 +61,14 @@ final class Site implements AutoCloseable {
     }
 
     void startZooKeeper() {
+        String[] address = zooKeeper().split(":", -1);
         start(
                 "zookeeper",
-                java(network.atBridge())
-                        .with("-cp", KvCluster.jar().toString(), DevelopmentZooKeeper.class.getName())
-                        .with(directory.resolve("zookeeper-data").toString(), zooKeeper()));
-        KvCluster.awaitReady(processes.get("zookeeper"));
+                ZooKeeperProcess.alone(directory.resolve("zookeeper-data"), address[0], Integer.parseInt(address[1]))
+                        .program()
+                        .under(network.atBridge())
+                        .limit(SOON));
+        ZooKeeperProcess.awaitServing(processes.get("zookeeper"));
     }
 
     /** Starts kv-servers, each with the directory {@code data-NODE}; returns when they are in sync. */

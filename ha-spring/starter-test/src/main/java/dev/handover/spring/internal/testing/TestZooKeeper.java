@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 
 /** The ZooKeeper of a test's cluster. Only this class needs ha-election, which the application may not have. */
-@SuppressWarnings("deprecation") // the embedded ZooKeeper keeps working
 public final class TestZooKeeper implements AutoCloseable {
     private final EmbeddedZooKeeper server;
 
