@@ -393,7 +393,7 @@ class AdminTest {
                     new Configuration(LINEAGE, 9, lost, List.of(lost), 1, 1, new UUID(3, 3), "new group");
             store.compareAndSet(group, ConfigurationStore.NOT_EXISTING, stored).get(10, TimeUnit.SECONDS);
             store.membership()
-                    .announce(new Member(a, "127.0.0.1", 7101, 1, 1, Map.of(group, lost.logId())))
+                    .announce(new Member(a, "127.0.0.1", 7101, 1, 1, Map.of(group, lost.logId()), Map.of()))
                     .get(10, TimeUnit.SECONDS);
             assertThat(run("forgotten\n", forget)).isEqualTo(Admin.REFUSED);
             assertThat(err).contains("node a runs with group forgotten, announced at 127.0.0.1:7101");

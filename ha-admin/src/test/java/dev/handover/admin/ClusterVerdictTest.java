@@ -23,7 +23,7 @@ class ClusterVerdictTest {
     private static final UUID LOG = new UUID(1, 1);
 
     private static Status replica(String node, String role, String silence) {
-        Member member = new Member(NodeId.of(node), "host", 1, 1, 1, Map.of(GROUP, LOG));
+        Member member = new Member(NodeId.of(node), "host", 1, 1, 1, Map.of(GROUP, LOG), Map.of());
         return new Status(member, GROUP, silence == null ? Map.of("role", role, "epoch", "7") : Map.of(), silence);
     }
 

@@ -6,8 +6,6 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.Tier;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
-import dev.handover.election.zookeeper.internal.EnsembleMember;
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
 import dev.handover.harness.ZooKeeperProcess;

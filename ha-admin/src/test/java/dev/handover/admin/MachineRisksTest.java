@@ -11,8 +11,6 @@ import dev.handover.Tier;
 import dev.handover.continuity.Risk;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
-import dev.handover.election.zookeeper.internal.EnsembleMember;
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
 import dev.handover.harness.ZooKeeperProcess;

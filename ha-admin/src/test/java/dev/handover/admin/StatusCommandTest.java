@@ -171,7 +171,7 @@ class StatusCommandTest {
         ReplicaId leader = new ReplicaId(NodeId.of("a"), UUID.randomUUID());
         Configuration stored =
                 new Configuration(UUID.randomUUID(), 7, leader, List.of(leader), 1, 1, UUID.randomUUID(), "first");
-        Member member = new Member(leader.node(), "127.0.0.1", 1, 1, 1, Map.of(GROUP, leader.logId()));
+        Member member = new Member(leader.node(), "127.0.0.1", 1, 1, 1, Map.of(GROUP, leader.logId()), Map.of());
         Map<String, String> fields = Map.of("role", "LEADER", "epoch", "7", "stalled", "until ZooKeeper answers");
         assertThat(StatusCommand.problems(
                         stored, List.of(new Nodes.Status(member, GROUP, fields, null)), StoreDescription.ZOOKEEPER))

@@ -41,11 +41,6 @@ public record Member(
         attributes = MemberAttributes.check(attributes);
     }
 
-    /** Creates a member without attributes. */
-    public Member(NodeId node, String host, int port, int protocolVersion, int featureLevel, Map<GroupId, UUID> logs) {
-        this(node, host, port, protocolVersion, featureLevel, logs, Map.of());
-    }
-
     // Written out, because generating the implicit methods would slow the start.
     @Override
     public boolean equals(@Nullable Object other) {

@@ -33,47 +33,6 @@ public record GuardStatus(
         long succeeded,
         long failed,
         int givenUp) {
-    /** Creates a status without calls that were given up. */
-    public GuardStatus(
-            String name,
-            String breaker,
-            Duration openFor,
-            int inUse,
-            int limit,
-            long refusedOpen,
-            long refusedFull,
-            double retriesLeft,
-            long retriesRefused,
-            long succeeded,
-            long failed) {
-        this(
-                name,
-                breaker,
-                openFor,
-                inUse,
-                limit,
-                refusedOpen,
-                refusedFull,
-                retriesLeft,
-                retriesRefused,
-                succeeded,
-                failed,
-                0);
-    }
-
-    /** Creates a status without numbers of succeeded and failed calls. */
-    public GuardStatus(
-            String name,
-            String breaker,
-            Duration openFor,
-            int inUse,
-            int limit,
-            long refusedOpen,
-            long refusedFull,
-            double retriesLeft,
-            long retriesRefused) {
-        this(name, breaker, openFor, inUse, limit, refusedOpen, refusedFull, retriesLeft, retriesRefused, 0, 0);
-    }
 
     /**
      * Returns the share of good calls since the guard was built, from 0 to 1: neither failed nor refused. NaN without a

@@ -284,7 +284,7 @@ public abstract class ConfigurationStoreContract {
     }
 
     private static Member member(Client client, int port) {
-        return new Member(client.node(), "127.0.0.1", port, 1, 1, Map.of(GROUP, A.logId()));
+        return new Member(client.node(), "127.0.0.1", port, 1, 1, Map.of(GROUP, A.logId()), Map.of());
     }
 
     private static List<Member> last(List<List<Member>> seen) {

@@ -24,7 +24,7 @@ class MemberTest {
         assertThat(member.attributes().keySet()).containsExactly("colour", "zone");
         assertThatThrownBy(() -> member.attributes().put("weight", "1"))
                 .isInstanceOf(UnsupportedOperationException.class);
-        assertThat(new Member(NodeId.of("a"), "host", 1, 1, 1, Map.of()).attributes())
+        assertThat(new Member(NodeId.of("a"), "host", 1, 1, 1, Map.of(), Map.of()).attributes())
                 .isEmpty();
     }
 

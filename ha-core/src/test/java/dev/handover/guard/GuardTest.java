@@ -304,7 +304,8 @@ class GuardTest {
     @Test
     void shouldTellWhatThereIsToSee() throws Exception {
         Guard guard = guard(g -> g.bulkhead(2).controlReserve(0));
-        assertThat(guard.status()).isEqualTo(new GuardStatus("inventory", "closed", Duration.ZERO, 0, 2, 0, 0, 10, 0));
+        assertThat(guard.status())
+                .isEqualTo(new GuardStatus("inventory", "closed", Duration.ZERO, 0, 2, 0, 0, 10, 0, 0, 0, 0));
         guard.call(() -> guard.call(() -> {
             assertThat(guard.status().inUse()).isEqualTo(2);
             assertThatThrownBy(() -> guard.call(() -> 1)).isInstanceOf(GuardFullException.class);
@@ -327,7 +328,8 @@ class GuardTest {
         assertThat(retrying.status().retriesLeft()).isLessThan(1);
         assertThat(retrying.status().retriesRefused()).isPositive();
         Guard bare = guard(g -> g.withoutBulkhead().withoutCircuitBreaker().withoutTimeLimit());
-        assertThat(bare.status()).isEqualTo(new GuardStatus("inventory", "none", Duration.ZERO, 0, 0, 0, 0, 10, 0));
+        assertThat(bare.status())
+                .isEqualTo(new GuardStatus("inventory", "none", Duration.ZERO, 0, 0, 0, 0, 10, 0, 0, 0, 0));
     }
 
     @Test

@@ -3,7 +3,6 @@ package dev.handover.coordination.internal;
 import dev.handover.GroupId;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.StoreRefusedException;
-import java.util.List;
 import java.util.SortedSet;
 
 /**

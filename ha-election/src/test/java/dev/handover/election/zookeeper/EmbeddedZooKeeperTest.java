@@ -11,7 +11,6 @@ import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.coordination.CasOutcome;
 import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
-import dev.handover.election.zookeeper.internal.EnsembleMember;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -23,6 +23,6 @@ final class Samples {
     }
 
     static Member member(String node, int port) {
-        return new Member(NodeId.of(node), "127.0.0.1", port, 1, 1, Map.of(GROUP, A.logId()));
+        return new Member(NodeId.of(node), "127.0.0.1", port, 1, 1, Map.of(GROUP, A.logId()), Map.of());
     }
 }

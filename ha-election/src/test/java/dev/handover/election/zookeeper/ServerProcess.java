@@ -1,8 +1,6 @@
 package dev.handover.election.zookeeper;
 
 import dev.handover.FreePort;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
-import dev.handover.election.zookeeper.internal.EnsembleMember;
 import dev.handover.harness.Child;
 import dev.handover.harness.ZooKeeperProcess;
 import java.nio.file.Files;

@@ -14,7 +14,6 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.internal.NodeIdInUseException;
 import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -237,7 +236,7 @@ class ZooKeeperMembershipTest {
         for (String group : groups) {
             logs.put(GroupId.of(group), new UUID(1, port));
         }
-        return new Member(NodeId.of("a"), "127.0.0.1", port, 1, 1, logs);
+        return new Member(NodeId.of("a"), "127.0.0.1", port, 1, 1, logs, Map.of());
     }
 
     @Test

@@ -133,7 +133,8 @@ class PageAnswersTest {
                         HOSTILE,
                         List.of(new OpsVerdict.Problem(state, HOSTILE, HOSTILE, HOSTILE, HOSTILE, HOSTILE)),
                         List.of(new OpsVerdict.Node(
-                                "a", "up", true, HOSTILE, new TreeMap<>(Map.of("leads", List.of("g".repeat(64))))))));
+                                "a", "up", true, HOSTILE, new TreeMap<>(Map.of("leads", List.of("g".repeat(64))))))),
+                Map.of());
     }
 
     private static void answer(HttpExchange exchange, int status, String type, String body) throws IOException {

@@ -42,59 +42,6 @@ public record ArchiveStatus(
         String shared,
         Duration interval,
         boolean fromBeginning) {
-    /** Creates the status of an archive that is not known to begin with the group. */
-    public ArchiveStatus(
-            GroupId group,
-            boolean uploads,
-            long archivedIndex,
-            @Nullable Long behind,
-            @Nullable Instant restorableSince,
-            @Nullable Instant completeUntil,
-            int damaged,
-            String problem,
-            @Nullable Duration age,
-            String shared,
-            Duration interval) {
-        this(
-                group,
-                uploads,
-                archivedIndex,
-                behind,
-                restorableSince,
-                completeUntil,
-                damaged,
-                problem,
-                age,
-                shared,
-                interval,
-                false);
-    }
-
-    /** Creates the status of an archive with an interval of one second. */
-    public ArchiveStatus(
-            GroupId group,
-            boolean uploads,
-            long archivedIndex,
-            @Nullable Long behind,
-            @Nullable Instant restorableSince,
-            @Nullable Instant completeUntil,
-            int damaged,
-            String problem,
-            @Nullable Duration age,
-            String shared) {
-        this(
-                group,
-                uploads,
-                archivedIndex,
-                behind,
-                restorableSince,
-                completeUntil,
-                damaged,
-                problem,
-                age,
-                shared,
-                Duration.ofSeconds(1));
-    }
 
     /** Creates the status of an archive that no other cluster uses. */
     public ArchiveStatus(
@@ -107,6 +54,18 @@ public record ArchiveStatus(
             int damaged,
             String problem,
             @Nullable Duration age) {
-        this(group, uploads, archivedIndex, behind, restorableSince, completeUntil, damaged, problem, age, "");
+        this(
+                group,
+                uploads,
+                archivedIndex,
+                behind,
+                restorableSince,
+                completeUntil,
+                damaged,
+                problem,
+                age,
+                "",
+                Duration.ofSeconds(1),
+                false);
     }
 }

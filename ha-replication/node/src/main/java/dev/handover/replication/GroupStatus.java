@@ -52,72 +52,6 @@ public record GroupStatus(
         @Nullable String stalled,
         long termEpoch,
         @Nullable String leaderless) {
-    /** Creates a status in which a leader's term has begun with the present epoch. */
-    public GroupStatus(
-            ReplicaId self,
-            Role role,
-            long epoch,
-            @Nullable NodeId leader,
-            @Nullable Configuration configuration,
-            long lastIndex,
-            long commitIndex,
-            long appliedIndex,
-            @Nullable Redundancy redundancy,
-            List<FollowerStatus> followers,
-            SnapshotStatus snapshots,
-            @Nullable String fault,
-            long clockDifferenceMillis,
-            @Nullable String stalled) {
-        this(
-                self,
-                role,
-                epoch,
-                leader,
-                configuration,
-                lastIndex,
-                commitIndex,
-                appliedIndex,
-                redundancy,
-                followers,
-                snapshots,
-                fault,
-                clockDifferenceMillis,
-                stalled,
-                role.leads() ? epoch : 0,
-                null);
-    }
-
-    /** Creates the status of a replica that is not stalled. */
-    public GroupStatus(
-            ReplicaId self,
-            Role role,
-            long epoch,
-            @Nullable NodeId leader,
-            @Nullable Configuration configuration,
-            long lastIndex,
-            long commitIndex,
-            long appliedIndex,
-            @Nullable Redundancy redundancy,
-            List<FollowerStatus> followers,
-            SnapshotStatus snapshots,
-            @Nullable String fault,
-            long clockDifferenceMillis) {
-        this(
-                self,
-                role,
-                epoch,
-                leader,
-                configuration,
-                lastIndex,
-                commitIndex,
-                appliedIndex,
-                redundancy,
-                followers,
-                snapshots,
-                fault,
-                clockDifferenceMillis,
-                null);
-    }
 
     /** Creates a status without a clock difference, of a replica that is not stalled. */
     public GroupStatus(
@@ -147,6 +81,8 @@ public record GroupStatus(
                 snapshots,
                 fault,
                 0,
+                null,
+                role.leads() ? epoch : 0,
                 null);
     }
 }

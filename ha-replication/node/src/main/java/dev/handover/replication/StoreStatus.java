@@ -21,9 +21,4 @@ public record StoreStatus(boolean reachable, String detail, Set<GroupId> rolledB
         rolledBack = Set.copyOf(rolledBack);
         refused = Map.copyOf(refused);
     }
-
-    /** Creates the status of a store that refuses nothing. */
-    public StoreStatus(boolean reachable, String detail, Set<GroupId> rolledBack) {
-        this(reachable, detail, rolledBack, Map.of());
-    }
 }

@@ -82,7 +82,8 @@ class RestoreBesideNodesTest {
         }
         try (ConfigurationStore other = zooKeeper.connect()) {
             other.membership()
-                    .announce(new Member(NodeId.of("c"), "localhost", 7101, 1, 1, Map.of(GROUP, new UUID(3, 3))))
+                    .announce(new Member(
+                            NodeId.of("c"), "localhost", 7101, 1, 1, Map.of(GROUP, new UUID(3, 3)), Map.of()))
                     .get(20, TimeUnit.SECONDS);
             assertThatThrownBy(() -> plan.carryOut(data.resolve("new"), progress -> {}))
                     .as("a node has started after the plan")
@@ -102,7 +103,7 @@ class RestoreBesideNodesTest {
         RestoreTestArchive archive = RestoreTest.archive();
         try (ServerSocket leader = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + leader.getLocalPort();
-            CommittedPosition noted = new CommittedPosition(archive.lineage, 9, 95, 9, BEGIN, address);
+            CommittedPosition noted = new CommittedPosition(archive.lineage, 9, 95, 9, BEGIN, address, Map.of());
             store.records()
                     .compareAndSet(CommittedPosition.recordName(GROUP), -1, noted.encode())
                     .get(20, TimeUnit.SECONDS);
@@ -127,7 +128,7 @@ class RestoreBesideNodesTest {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             fill(silent, queue);
             String address = "127.0.0.1:" + silent.getLocalPort();
-            CommittedPosition noted = new CommittedPosition(archive.lineage, 9, 95, 9, BEGIN, address);
+            CommittedPosition noted = new CommittedPosition(archive.lineage, 9, 95, 9, BEGIN, address, Map.of());
             store.records()
                     .compareAndSet(CommittedPosition.recordName(GROUP), -1, noted.encode())
                     .get(20, TimeUnit.SECONDS);

@@ -141,8 +141,8 @@ class StoreCopyTest {
 
     @Test
     void shouldRefuseWhileANodeRunsWithAGroup() throws Exception {
-        get(to.membership().announce(new Member(NodeId.of("w"), "host3", 7101, 1, 1, Map.of())));
-        get(from.membership().announce(new Member(A.node(), "host1", 7101, 1, 1, Map.of(GROUP, A.logId()))));
+        get(to.membership().announce(new Member(NodeId.of("w"), "host3", 7101, 1, 1, Map.of(), Map.of())));
+        get(from.membership().announce(new Member(A.node(), "host1", 7101, 1, 1, Map.of(GROUP, A.logId()), Map.of())));
         assertRefused("node a runs with groups [g]", "Stop all nodes first");
     }
 

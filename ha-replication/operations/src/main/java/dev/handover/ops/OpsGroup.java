@@ -41,47 +41,6 @@ public record OpsGroup(
         boolean storeReachable,
         @Nullable String fault,
         @Nullable String stalled) {
-    /** Creates the state of a replica that is not stalled. */
-    public OpsGroup(
-            String group,
-            Role role,
-            long epoch,
-            @Nullable String leader,
-            List<String> inSync,
-            List<String> missing,
-            int minInSync,
-            Redundancy.@Nullable Level redundancy,
-            long lastIndex,
-            long commitIndex,
-            long appliedIndex,
-            long lag,
-            List<Follower> followers,
-            double commitsPerSecond,
-            List<Double> commitRates,
-            List<Double> lags,
-            boolean storeReachable,
-            @Nullable String fault) {
-        this(
-                group,
-                role,
-                epoch,
-                leader,
-                inSync,
-                missing,
-                minInSync,
-                redundancy,
-                lastIndex,
-                commitIndex,
-                appliedIndex,
-                lag,
-                followers,
-                commitsPerSecond,
-                commitRates,
-                lags,
-                storeReachable,
-                fault,
-                null);
-    }
 
     /**
      * Another replica, as the leader knows it.
@@ -89,12 +48,7 @@ public record OpsGroup(
      * @param lag number of entries of the leader's log that are not durable there
      * @param standby whether it is up to date, and not in sync only because the in-sync set is limited
      */
-    public record Follower(String node, boolean inSync, boolean reachable, long lag, boolean standby) {
-        /** Creates a follower that is no standby. */
-        public Follower(String node, boolean inSync, boolean reachable, long lag) {
-            this(node, inSync, reachable, lag, false);
-        }
-    }
+    public record Follower(String node, boolean inSync, boolean reachable, long lag, boolean standby) {}
 
     /** Returns how urgently the group needs attention. */
     public OpsLevel level() {

@@ -29,47 +29,6 @@ public record OpsSnapshot(
         long pausedMillis,
         @Nullable OpsVerdict verdict,
         Map<String, List<Map<String, Object>>> overview) {
-    /** Creates a snapshot without an overview. */
-    public OpsSnapshot(
-            Instant at,
-            String node,
-            long version,
-            List<OpsGroup> groups,
-            List<OpsElection> elections,
-            List<OpsEvent> timeline,
-            List<OpsItem> items,
-            List<OpsAction> actions,
-            long pausedMillis,
-            @Nullable OpsVerdict verdict) {
-        this(at, node, version, groups, elections, timeline, items, actions, pausedMillis, verdict, Map.of());
-    }
-
-    /** Creates a snapshot without a verdict. */
-    public OpsSnapshot(
-            Instant at,
-            String node,
-            long version,
-            List<OpsGroup> groups,
-            List<OpsElection> elections,
-            List<OpsEvent> timeline,
-            List<OpsItem> items,
-            List<OpsAction> actions,
-            long pausedMillis) {
-        this(at, node, version, groups, elections, timeline, items, actions, pausedMillis, null);
-    }
-
-    /** Creates a snapshot of a process that was not paused. */
-    public OpsSnapshot(
-            Instant at,
-            String node,
-            long version,
-            List<OpsGroup> groups,
-            List<OpsElection> elections,
-            List<OpsEvent> timeline,
-            List<OpsItem> items,
-            List<OpsAction> actions) {
-        this(at, node, version, groups, elections, timeline, items, actions, 0);
-    }
 
     /** Returns the same without actions, for a read-only page. */
     public OpsSnapshot withoutActions() {

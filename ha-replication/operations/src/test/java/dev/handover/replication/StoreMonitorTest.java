@@ -25,6 +25,7 @@ import dev.handover.replication.TestCluster.Running;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -98,7 +99,7 @@ class StoreMonitorTest {
 
             cluster.store.reachable(true);
             Await.until("it is back", () -> coordination(a).size() == 12);
-            assertThat(a.node().storeStatus()).isEqualTo(new StoreStatus(true, "", Set.of()));
+            assertThat(a.node().storeStatus()).isEqualTo(new StoreStatus(true, "", Set.of(), Map.of()));
             assertThat(reachable(registry)).containsOnly(1.0).hasSize(6);
         }
         assertThat(linesAbout("[a] the configuration store does not answer", Level.WARN))

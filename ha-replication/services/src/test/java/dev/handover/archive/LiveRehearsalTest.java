@@ -189,7 +189,7 @@ class LiveRehearsalTest {
             assertThat(answer.committed()).contains(noted);
             assertThat(answer.unanswered()).contains("no running node of the group is known");
             old.membership()
-                    .announce(new Member(NodeId.of("a"), "127.0.0.1", 1, 1, 1, Map.of(GROUP, new UUID(1, 1))))
+                    .announce(new Member(NodeId.of("a"), "127.0.0.1", 1, 1, 1, Map.of(GROUP, new UUID(1, 1)), Map.of()))
                     .get(20, SECONDS);
             answer = CommitQuestion.ask(live, GROUP, Duration.ofMillis(200));
             assertThat(answer.committed()).contains(noted);

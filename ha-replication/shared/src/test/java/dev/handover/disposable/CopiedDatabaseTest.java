@@ -81,11 +81,11 @@ class CopiedDatabaseTest {
         UUID incarnation = new UUID(1, 1);
         pods.simulator
                 .world()
-                .join(store(pods.database).membership().announce(new Member(old, "h", 1, 2, 1, Map.of())));
+                .join(store(pods.database).membership().announce(new Member(old, "h", 1, 2, 1, Map.of(), Map.of())));
         copy.restore(pods.database.backup());
         SharedTable original = store(pods.database).registers().members().sharedTable();
         DatabaseStore onCopy = store(copy);
-        onCopy.membership().announce(new Member(NodeId.of("new"), "s", 1, 2, 1, Map.of()));
+        onCopy.membership().announce(new Member(NodeId.of("new"), "s", 1, 2, 1, Map.of(), Map.of()));
         SharedTable copied = onCopy.registers().members().sharedTable();
 
         pods.pass(8);

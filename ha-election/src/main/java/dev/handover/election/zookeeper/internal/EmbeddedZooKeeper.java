@@ -3,7 +3,6 @@ package dev.handover.election.zookeeper.internal;
 import dev.handover.io.internal.IoErrors;
 import dev.handover.io.internal.ProcessLock;
 import dev.handover.logging.internal.Loggers;
-import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

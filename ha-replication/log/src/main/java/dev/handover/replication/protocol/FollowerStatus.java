@@ -13,9 +13,4 @@ import dev.handover.ReplicaId;
  * @param standby whether the replica is up to date, and outside the in-sync set only because its size is limited
  */
 public record FollowerStatus(
-        ReplicaId id, boolean inSync, boolean reachable, long durableIndex, long silentNanos, boolean standby) {
-    /** Creates the status of a replica that is no standby. */
-    public FollowerStatus(ReplicaId id, boolean inSync, boolean reachable, long durableIndex, long silentNanos) {
-        this(id, inSync, reachable, durableIndex, silentNanos, false);
-    }
-}
+        ReplicaId id, boolean inSync, boolean reachable, long durableIndex, long silentNanos, boolean standby) {}

@@ -208,7 +208,7 @@ final class SimShell {
                 bytes.toByteArray(),
                 replica.log().upTo(last.index()),
                 false);
-        replica.disk().storeAfterWrites(taken, new Event.SnapshotTaken(position));
+        replica.disk().storeAfterWrites(taken, new Event.SnapshotTaken(position, 1));
     }
 
     /** The snapshot that was found at the start is in the state machine after so long; nothing is applied before. */

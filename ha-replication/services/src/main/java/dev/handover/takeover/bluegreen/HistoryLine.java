@@ -29,18 +29,6 @@ public record HistoryLine(
         String detail,
         String fromVersion,
         String toVersion) {
-    /** Creates a step without versions. */
-    public HistoryLine(
-            long number,
-            Instant at,
-            SwitchStep step,
-            String from,
-            String to,
-            String live,
-            long generation,
-            String detail) {
-        this(number, at, step, from, to, live, generation, detail, "", "");
-    }
 
     /** Returns the detail without the instance. */
     String reason() {

@@ -16,9 +16,4 @@ import java.util.UUID;
  *     it was not committed, or not judged
  */
 public record SwitchResult(
-        UUID id, SwitchStep outcome, String live, long generation, String reason, String comparison) {
-    /** Creates a result without a comparison. */
-    public SwitchResult(UUID id, SwitchStep outcome, String live, long generation, String reason) {
-        this(id, outcome, live, generation, reason, "");
-    }
-}
+        UUID id, SwitchStep outcome, String live, long generation, String reason, String comparison) {}

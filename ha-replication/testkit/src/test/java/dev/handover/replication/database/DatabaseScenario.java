@@ -60,7 +60,7 @@ abstract class DatabaseScenario {
         for (String group : groups) {
             logs.put(GroupId.of(group), new UUID(1, port));
         }
-        return new Member(NodeId.of(node), "host", port, 1, 1, logs);
+        return new Member(NodeId.of(node), "host", port, 1, 1, logs, Map.of());
     }
 
     DatabaseStore announced(String node) throws Exception {

@@ -73,12 +73,8 @@ public final class ArchiveVerification {
      *     other keys were given
      * @param missingKeys names of the keys that were not given
      */
-    public record Report(long objects, long bytes, long undecrypted, List<Problem> problems, List<String> missingKeys) {
-        /** Creates a report without missing keys. */
-        public Report(long objects, long bytes, long undecrypted, List<Problem> problems) {
-            this(objects, bytes, undecrypted, problems, List.of());
-        }
-    }
+    public record Report(
+            long objects, long bytes, long undecrypted, List<Problem> problems, List<String> missingKeys) {}
 
     private static final Logger LOG = Loggers.of(ArchiveVerification.class);
     private static final int ATTEMPTS = 3;

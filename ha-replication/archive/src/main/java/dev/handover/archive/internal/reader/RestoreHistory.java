@@ -66,12 +66,6 @@ public record RestoreHistory(
      */
     private static final int SAMPLE = 32;
 
-    /** Creates the description of a history that is not encrypted. */
-    public RestoreHistory(
-            GroupId group, UUID lineage, long epoch, List<States> states, long comparable, long objects, long bytes) {
-        this(group, lineage, epoch, states, comparable, objects, bytes, List.of());
-    }
-
     /**
      * A range of states without a gap.
      *

@@ -147,12 +147,7 @@ public sealed interface Event {
      * @param marginFrom the entries from this index up to the snapshot are small enough in total to be kept for
      *     followers that are behind; earlier ones are not
      */
-    record SnapshotTaken(SnapshotPosition position, long marginFrom) implements Event {
-        /** Creates the event without a limit in bytes. */
-        public SnapshotTaken(SnapshotPosition position) {
-            this(position, 1);
-        }
-    }
+    record SnapshotTaken(SnapshotPosition position, long marginFrom) implements Event {}
 
     /**
      * A leader's snapshot was received completely and verified, and is durable. The epoch in which it was sent was
@@ -268,22 +263,7 @@ public sealed interface Event {
      */
     record StoreConfirmed(
             UUID lineage, long begunNanos, long periodNanos, long firstEpoch, long lastEpoch, long committedNanos)
-            implements OfDisposable {
-        /** Creates the event for a lease that begins with the read. */
-        public StoreConfirmed(UUID lineage, long begunNanos, long periodNanos, long firstEpoch, long lastEpoch) {
-            this(lineage, begunNanos, periodNanos, firstEpoch, lastEpoch, begunNanos);
-        }
-
-        /** Creates the event for a lease that counts in all epochs up to this one. */
-        public StoreConfirmed(UUID lineage, long begunNanos, long periodNanos, long lastEpoch) {
-            this(lineage, begunNanos, periodNanos, 0, lastEpoch);
-        }
-
-        /** Creates the event for a lease that counts in all epochs. */
-        public StoreConfirmed(UUID lineage, long begunNanos, long periodNanos) {
-            this(lineage, begunNanos, periodNanos, Long.MAX_VALUE);
-        }
-    }
+            implements OfDisposable {}
 
     /**
      * Committed entries from the archive, for a replica that has no leader (D4).

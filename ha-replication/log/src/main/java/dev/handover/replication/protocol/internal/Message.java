@@ -97,12 +97,7 @@ public sealed interface Message {
      * @param learner whether the sender only follows and must never be in sync (R22)
      */
     record Join(long epoch, UUID lineage, long lastIndex, long lastEpoch, int featureLevel, boolean learner)
-            implements OfCore {
-        /** Creates the message of a replica that may be in sync. */
-        public Join(long epoch, UUID lineage, long lastIndex, long lastEpoch, int featureLevel) {
-            this(epoch, lineage, lastIndex, lastEpoch, featureLevel, false);
-        }
-    }
+            implements OfCore {}
 
     /**
      * Sent to the leader of {@code epoch} with every answer to a heartbeat, while the group's feature level is below

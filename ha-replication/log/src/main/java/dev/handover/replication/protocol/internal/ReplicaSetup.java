@@ -26,18 +26,6 @@ public record ReplicaSetup(
         boolean isElection,
         @Nullable FailureDetector detector) {
 
-    /** Creates the setup of a replica with a fixed failure timeout. */
-    public ReplicaSetup(
-            long restAfterNanos,
-            boolean watchesApplier,
-            Durability durability,
-            SpareSetting.Wish spare,
-            int replicas,
-            PreferredMoves moves,
-            boolean isElection) {
-        this(restAfterNanos, watchesApplier, durability, spare, replicas, moves, isElection, null);
-    }
-
     /** Creates the setup of a replica that is not that of an election. */
     public ReplicaSetup(
             long restAfterNanos,
@@ -46,7 +34,7 @@ public record ReplicaSetup(
             SpareSetting.Wish spare,
             int replicas,
             PreferredMoves moves) {
-        this(restAfterNanos, watchesApplier, durability, spare, replicas, moves, false);
+        this(restAfterNanos, watchesApplier, durability, spare, replicas, moves, false, null);
     }
     /** Returns the setup of a durable replica that never rests, and whose commits wait for all replicas. */
     public static ReplicaSetup plain() {

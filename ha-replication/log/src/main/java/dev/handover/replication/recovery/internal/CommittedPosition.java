@@ -60,15 +60,9 @@ public record CommittedPosition(
         held = Collections.unmodifiableMap(new TreeMap<>(held));
     }
 
-    /** Creates a position that all in-sync replicas hold. */
-    public CommittedPosition(
-            UUID lineage, long configurationEpoch, long index, long epoch, Instant at, String address) {
-        this(lineage, configurationEpoch, index, epoch, at, address, Map.of());
-    }
-
     /** Creates a position of a leader whose address is not known. */
     public CommittedPosition(UUID lineage, long configurationEpoch, long index, long epoch, Instant at) {
-        this(lineage, configurationEpoch, index, epoch, at, "");
+        this(lineage, configurationEpoch, index, epoch, at, "", Map.of());
     }
 
     /** Returns the name of a group's record. */

@@ -58,7 +58,7 @@ class AdmissionToInSyncSetTest {
         waiting.forget();
         ReplicaId learner = CoreBench.replica("d");
         waiting.connect(learner);
-        waiting.receive(learner, new Message.Join(2, LINEAGE, 3, 1, FeatureLevels.NEWEST));
+        waiting.receive(learner, new Message.Join(2, LINEAGE, 3, 1, FeatureLevels.NEWEST, false));
         waiting.receive(learner, new Message.Ack(2, 4, 0));
         waiting.tick(10);
         assertThat(waiting.all(Effect.CompareAndSet.class)).isEmpty();
@@ -71,7 +71,7 @@ class AdmissionToInSyncSetTest {
     void shouldNotBelieveALateGoodbyeOfAnEarlierProcess() { // R8; found by the simulator
         CoreBench bench = CoreBench.leaderAlone(OPTIONS);
         bench.connect(B);
-        bench.receive(B, new Message.Join(1, bench.core.status().lineage(), 1, 1, FeatureLevels.NEWEST));
+        bench.receive(B, new Message.Join(1, bench.core.status().lineage(), 1, 1, FeatureLevels.NEWEST, false));
         bench.receive(B, new Message.Goodbye(bench.core.status().epoch()));
         bench.receive(
                 B,

@@ -68,12 +68,12 @@ final class CoreBench {
         CoreBench bench = leaderAlone(options);
         bench.connect(B);
         bench.connect(C);
-        bench.receive(B, new Message.Join(1, bench.core.status().lineage(), 1, 1, FeatureLevels.NEWEST));
+        bench.receive(B, new Message.Join(1, bench.core.status().lineage(), 1, 1, FeatureLevels.NEWEST, false));
         bench.receive(B, new Message.Ack(1, 1, 0));
         bench.grantCas();
         bench.persist();
         bench.receive(B, new Message.Ack(2, 1, 0));
-        bench.receive(C, new Message.Join(2, bench.core.status().lineage(), 1, 1, FeatureLevels.NEWEST));
+        bench.receive(C, new Message.Join(2, bench.core.status().lineage(), 1, 1, FeatureLevels.NEWEST, false));
         bench.receive(C, new Message.Ack(2, 1, 0));
         bench.grantCas();
         bench.persist();
@@ -137,7 +137,7 @@ final class CoreBench {
     /** A learner with an empty log connects, and has the leader's log up to that index a moment later. */
     void join(ReplicaId learner, long durableIndex) {
         connect(learner);
-        receive(learner, new Message.Join(0, new UUID(0, 0), 0, 0, FeatureLevels.NEWEST));
+        receive(learner, new Message.Join(0, new UUID(0, 0), 0, 0, FeatureLevels.NEWEST, false));
         receive(learner, new Message.Ack(core.status().epoch(), durableIndex, 0));
     }
 

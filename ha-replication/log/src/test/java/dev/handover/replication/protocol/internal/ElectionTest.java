@@ -30,7 +30,8 @@ class ElectionTest {
                 SpareSetting.Wish.NEVER,
                 ReplicaLimit.NONE,
                 new PreferredMoves(),
-                true);
+                true,
+                null);
         CoreBench bench = new CoreBench(self, RecoveredReplica.empty(), ProtocolOptions.defaults(), setup);
         bench.boot(found == null ? null : stored(found));
         bench.persist();

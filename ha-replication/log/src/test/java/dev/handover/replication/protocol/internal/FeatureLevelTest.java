@@ -41,7 +41,7 @@ class FeatureLevelTest {
     void shouldNotRaiseTheLevelWhileALearnerCannotReadIt() {
         CoreBench bench = leaderOfTwo();
         bench.connect(C);
-        bench.receive(C, new Message.Join(2, LINEAGE, 0, 0, 1));
+        bench.receive(C, new Message.Join(2, LINEAGE, 0, 0, 1, false));
         bench.receive(B, new Message.Supports(bench.core.status().epoch(), 2));
         assertThat(bench.all(Effect.CompareAndSet.class)).isEmpty();
     }
@@ -63,7 +63,7 @@ class FeatureLevelTest {
     void shouldForgetWhatAMemberSupportedWhenItsProcessMayBeAnother() {
         CoreBench bench = leaderOfTwo();
         bench.connect(C);
-        bench.receive(C, new Message.Join(2, LINEAGE, 0, 0, 1)); // holds the group back
+        bench.receive(C, new Message.Join(2, LINEAGE, 0, 0, 1, false)); // holds the group back
         bench.receive(B, new Message.Supports(bench.core.status().epoch(), 2));
         bench.step(new Event.PeerDisconnected(B.node()));
         bench.connect(B);
@@ -79,10 +79,10 @@ class FeatureLevelTest {
                 .as("a new group begins with the newest")
                 .isEqualTo(FeatureLevels.NEWEST);
         bench.connect(B);
-        bench.receive(B, new Message.Join(1, new UUID(0, 0), 0, 0, 1));
+        bench.receive(B, new Message.Join(1, new UUID(0, 0), 0, 0, 1, false));
         bench.tick(60);
         assertThat(bench.sent(Message.Append.class)).isEmpty();
-        bench.receive(B, new Message.Join(1, new UUID(0, 0), 0, 0, 2));
+        bench.receive(B, new Message.Join(1, new UUID(0, 0), 0, 0, 2, false));
         assertThat(bench.sent(Message.Append.class)).isNotEmpty();
     }
 
@@ -146,7 +146,7 @@ class FeatureLevelTest {
     void shouldLetARequestExpireThatALearnerOfPreview3HasHeldBack() {
         CoreBench bench = leaderOfTwo(2);
         bench.connect(C);
-        bench.receive(C, new Message.Join(2, LINEAGE, 0, 0, 3));
+        bench.receive(C, new Message.Join(2, LINEAGE, 0, 0, 3, false));
         bench.receive(B, new Message.Supports(2, 4));
         for (int i = 0; i < 10; i++) {
             bench.tick(60);

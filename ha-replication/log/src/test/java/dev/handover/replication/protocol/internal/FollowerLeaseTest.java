@@ -74,7 +74,7 @@ class FollowerLeaseTest {
     void shouldEndADisposableGroupOnlyAfterItsLoans() {
         CoreBench bench = lendingToC();
         new CoreSettings(bench.core).needsStoreLease();
-        bench.step(new Event.StoreConfirmed(LINEAGE, 0, 30_000 * MILLIS));
+        bench.step(new Event.StoreConfirmed(LINEAGE, 0, 30_000 * MILLIS, 0, Long.MAX_VALUE, 0));
         bench.step(new Event.Applied(bench.core.status().commitIndex()));
 
         bench.step(new Event.Stop());

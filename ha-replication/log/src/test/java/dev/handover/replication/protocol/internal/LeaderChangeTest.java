@@ -79,7 +79,7 @@ class LeaderChangeTest {
         CoreBench bench = suspecting();
         bench.connect(C);
         bench.grantCas();
-        bench.receive(C, new Message.Join(2, LINEAGE, 3, 1, FeatureLevels.NEWEST));
+        bench.receive(C, new Message.Join(2, LINEAGE, 3, 1, FeatureLevels.NEWEST, false));
         assertThat(bench.sent(Message.Append.class)).isEmpty();
         bench.persist();
         assertThat(bench.sent(Message.Append.class)).singleElement().satisfies(append -> {
@@ -96,9 +96,9 @@ class LeaderChangeTest {
         bench.grantCas();
         bench.persist();
         assertThat(bench.sent(Message.Append.class)).hasSize(1);
-        bench.receive(C, new Message.Join(2, LINEAGE, 3, 1, FeatureLevels.NEWEST));
+        bench.receive(C, new Message.Join(2, LINEAGE, 3, 1, FeatureLevels.NEWEST, false));
         assertThat(bench.sent(Message.Append.class)).hasSize(1);
-        bench.receive(C, new Message.Join(2, LINEAGE, 2, 1, FeatureLevels.NEWEST));
+        bench.receive(C, new Message.Join(2, LINEAGE, 2, 1, FeatureLevels.NEWEST, false));
         assertThat(bench.sent(Message.Append.class))
                 .as("it lacks what comes before")
                 .hasSize(2);
@@ -126,12 +126,12 @@ class LeaderChangeTest {
         bench.connect(B);
         bench.connect(C);
         bench.receive(B, new Message.Stale(9)); // makes it read; the answer takes long
-        bench.receive(B, new Message.Join(1, bench.core.status().lineage(), 1, 1, FeatureLevels.NEWEST));
+        bench.receive(B, new Message.Join(1, bench.core.status().lineage(), 1, 1, FeatureLevels.NEWEST, false));
         bench.receive(B, new Message.Ack(1, 1, 0));
         bench.grantCas();
         bench.persist();
         bench.receive(B, new Message.Ack(2, 1, 0));
-        bench.receive(C, new Message.Join(2, bench.core.status().lineage(), 1, 1, FeatureLevels.NEWEST));
+        bench.receive(C, new Message.Join(2, bench.core.status().lineage(), 1, 1, FeatureLevels.NEWEST, false));
         bench.receive(C, new Message.Ack(2, 1, 0));
         Configuration proposal = bench.last(Effect.CompareAndSet.class).next();
         assertThat(proposal.inSync()).containsExactly(A, B, C);

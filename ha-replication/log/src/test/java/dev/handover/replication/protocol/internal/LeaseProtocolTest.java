@@ -137,7 +137,7 @@ class LeaseProtocolTest {
         CoreBench bench = granter();
         takeOver(bench);
         bench.connect(C);
-        bench.receive(C, new Message.Join(4, bench.core.status().lineage(), 2, 4, FeatureLevels.NEWEST));
+        bench.receive(C, new Message.Join(4, bench.core.status().lineage(), 2, 4, FeatureLevels.NEWEST, false));
         bench.receive(C, new Message.Ack(4, 2, 0));
         bench.forget();
         bench.tick(PERIOD / MILLIS - 1);

@@ -31,7 +31,7 @@ class OwnDiskTest {
         CoreBench bench = CoreBench.leaderAlone(ProtocolOptions.defaults().withMinInSync(minInSync));
         for (ReplicaId other : others) {
             bench.connect(other);
-            bench.receive(other, new Message.Join(1, bench.core.status().lineage(), 1, 1, FeatureLevels.NEWEST));
+            bench.receive(other, new Message.Join(1, bench.core.status().lineage(), 1, 1, FeatureLevels.NEWEST, false));
             acknowledge(bench, other);
             bench.grantCas();
             bench.persist();

@@ -272,7 +272,7 @@ class PreferenceTest {
     private static CoreBench leader() {
         CoreBench bench = CoreBench.leaderAlone(ProtocolOptions.defaults());
         bench.connect(B);
-        bench.receive(B, new Message.Join(1, bench.core.status().lineage(), 1, 1, FeatureLevels.NEWEST));
+        bench.receive(B, new Message.Join(1, bench.core.status().lineage(), 1, 1, FeatureLevels.NEWEST, false));
         bench.receive(B, new Message.Ack(1, 1, 0));
         bench.grantCas();
         bench.persist();
@@ -459,7 +459,7 @@ class PreferenceTest {
     void shouldChooseThePreferredOfThoseThatHoldEverythingWhenItIsToHandOver() {
         CoreBench bench = leader();
         bench.connect(C);
-        bench.receive(C, new Message.Join(2, bench.core.status().lineage(), 1, 1, FeatureLevels.NEWEST));
+        bench.receive(C, new Message.Join(2, bench.core.status().lineage(), 1, 1, FeatureLevels.NEWEST, false));
         acknowledges(bench, C);
         bench.grantCas();
         bench.persist();

@@ -239,7 +239,7 @@ class RemovalFromInSyncSetTest {
         }
         bench.connect(C);
         bench.forget();
-        bench.receive(C, new Message.Join(0, new UUID(0, 0), 0, 0, FeatureLevels.NEWEST));
+        bench.receive(C, new Message.Join(0, new UUID(0, 0), 0, 0, FeatureLevels.NEWEST, false));
         assertThat(bench.sent(Message.Append.class)).isNotEmpty();
     }
 

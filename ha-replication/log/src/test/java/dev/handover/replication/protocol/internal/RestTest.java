@@ -29,7 +29,7 @@ class RestTest {
     private static void admitB(CoreBench bench) {
         new CoreSettings(bench.core).mayRestAfter(AFTER);
         bench.connect(B);
-        bench.receive(B, new Message.Join(0, new UUID(0, 0), 0, 0, FeatureLevels.NEWEST));
+        bench.receive(B, new Message.Join(0, new UUID(0, 0), 0, 0, FeatureLevels.NEWEST, false));
         acknowledge(bench);
         acknowledge(bench);
         bench.grantCas();
@@ -178,7 +178,8 @@ class RestTest {
                         bench.core.status().lineage(),
                         bench.core.status().lastIndex(),
                         1,
-                        FeatureLevels.NEWEST));
+                        FeatureLevels.NEWEST,
+                        false));
         assertThat(bench.core.status().restsWith()).isEmpty();
         assertThat(bench.sent(Message.Append.class)).isNotEmpty();
     }

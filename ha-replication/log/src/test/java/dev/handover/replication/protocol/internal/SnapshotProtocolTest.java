@@ -89,34 +89,34 @@ class SnapshotProtocolTest {
     @Test
     void shouldCompactOnlyBehindTheSnapshotBeforeTheNewestOne() {
         CoreBench bench = leaderAlone(NO_MARGIN, 8);
-        bench.step(new Event.SnapshotTaken(new SnapshotPosition(4, 1, 1)));
+        bench.step(new Event.SnapshotTaken(new SnapshotPosition(4, 1, 1), 1));
         assertThat(bench.all(Effect.CompactLog.class)).isEmpty();
-        bench.step(new Event.SnapshotTaken(new SnapshotPosition(7, 1, 1)));
+        bench.step(new Event.SnapshotTaken(new SnapshotPosition(7, 1, 1), 1));
         assertThat(bench.last(Effect.CompactLog.class).firstIndex()).isEqualTo(5);
-        bench.step(new Event.SnapshotTaken(new SnapshotPosition(7, 1, 1)));
+        bench.step(new Event.SnapshotTaken(new SnapshotPosition(7, 1, 1), 1));
         assertThat(bench.all(Effect.CompactLog.class)).hasSize(1);
     }
 
     @Test
     void shouldKeepAMarginForFollowersThatAreBehind() {
         CoreBench bench = leaderAlone(NO_MARGIN.withSnapshotMarginEntries(6), 12);
-        bench.step(new Event.SnapshotTaken(new SnapshotPosition(9, 1, 1)));
-        bench.step(new Event.SnapshotTaken(new SnapshotPosition(11, 1, 1)));
+        bench.step(new Event.SnapshotTaken(new SnapshotPosition(9, 1, 1), 1));
+        bench.step(new Event.SnapshotTaken(new SnapshotPosition(11, 1, 1), 1));
         assertThat(bench.last(Effect.CompactLog.class).firstIndex()).isEqualTo(6);
     }
 
     @Test
     void shouldKeepNoLongerAMarginThanItsBytesAllow() {
         CoreBench bench = leaderAlone(NO_MARGIN.withSnapshotMarginEntries(6), 12);
-        bench.step(new Event.SnapshotTaken(new SnapshotPosition(9, 1, 1)));
+        bench.step(new Event.SnapshotTaken(new SnapshotPosition(9, 1, 1), 1));
         bench.step(new Event.SnapshotTaken(new SnapshotPosition(11, 1, 1), 8));
         assertThat(bench.last(Effect.CompactLog.class).firstIndex()).isEqualTo(8);
         CoreBench few = leaderAlone(NO_MARGIN.withSnapshotMarginEntries(6), 12);
-        few.step(new Event.SnapshotTaken(new SnapshotPosition(9, 1, 1)));
+        few.step(new Event.SnapshotTaken(new SnapshotPosition(9, 1, 1), 1));
         few.step(new Event.SnapshotTaken(new SnapshotPosition(11, 1, 1), 2));
         assertThat(few.last(Effect.CompactLog.class).firstIndex()).isEqualTo(6);
         CoreBench none = leaderAlone(NO_MARGIN.withSnapshotMarginEntries(6), 12);
-        none.step(new Event.SnapshotTaken(new SnapshotPosition(9, 1, 1)));
+        none.step(new Event.SnapshotTaken(new SnapshotPosition(9, 1, 1), 1));
         none.step(new Event.SnapshotTaken(new SnapshotPosition(11, 1, 1), 12));
         assertThat(none.last(Effect.CompactLog.class).firstIndex())
                 .as("what is behind the snapshot before stays anyway")
@@ -126,7 +126,7 @@ class SnapshotProtocolTest {
     @Test
     void shouldFaultOnASnapshotOfWhatIsNotApplied() { // I9
         CoreBench bench = leaderAlone(NO_MARGIN, 8);
-        bench.step(new Event.SnapshotTaken(new SnapshotPosition(9, 1, 1)));
+        bench.step(new Event.SnapshotTaken(new SnapshotPosition(9, 1, 1), 1));
         assertThat(bench.last(Effect.Faulted.class).reason()).contains("applied is only what is up to 8");
     }
 
@@ -134,9 +134,9 @@ class SnapshotProtocolTest {
     void shouldSendASnapshotIfTheLogWasCompactedUnderAProbe() { // simulator, seed 2000248: it asked for ever
         CoreBench bench = leaderAlone(NO_MARGIN, 8);
         bench.connect(B);
-        bench.receive(B, new Message.Join(1, bench.core.status().lineage(), 2, 1, FeatureLevels.NEWEST));
-        bench.step(new Event.SnapshotTaken(new SnapshotPosition(4, 1, 1)));
-        bench.step(new Event.SnapshotTaken(new SnapshotPosition(7, 1, 1)));
+        bench.receive(B, new Message.Join(1, bench.core.status().lineage(), 2, 1, FeatureLevels.NEWEST, false));
+        bench.step(new Event.SnapshotTaken(new SnapshotPosition(4, 1, 1), 1));
+        bench.step(new Event.SnapshotTaken(new SnapshotPosition(7, 1, 1), 1));
         bench.forget();
         bench.tick(60);
         assertThat(bench.sent(Message.Append.class)).containsExactly(append(1, 8, 1, 8));
@@ -148,7 +148,7 @@ class SnapshotProtocolTest {
     void shouldSendEntriesAfterASnapshotHoweverMuchWasRefusedBefore() {
         CoreBench bench = compactedLeader();
         bench.connect(B);
-        bench.receive(B, new Message.Join(1, bench.core.status().lineage(), 8, 1, FeatureLevels.NEWEST));
+        bench.receive(B, new Message.Join(1, bench.core.status().lineage(), 8, 1, FeatureLevels.NEWEST, false));
         bench.receive(B, new Message.Ack(1, 0, 0));
         for (int i = 0; i < 9; i++) { // more than may be in transit
             bench.propose("x".repeat(1 << 20));
@@ -209,11 +209,11 @@ class SnapshotProtocolTest {
         CoreBench bench = compactedLeader();
         joins(bench, 2);
         grow(bench, 6);
-        bench.step(new Event.SnapshotTaken(new SnapshotPosition(10, 1, 1)));
-        bench.step(new Event.SnapshotTaken(new SnapshotPosition(12, 1, 1)));
+        bench.step(new Event.SnapshotTaken(new SnapshotPosition(10, 1, 1), 1));
+        bench.step(new Event.SnapshotTaken(new SnapshotPosition(12, 1, 1), 1));
         assertThat(bench.last(Effect.CompactLog.class).firstIndex()).isEqualTo(8);
         bench.step(new Event.SnapshotSendEnded(B));
-        bench.step(new Event.SnapshotTaken(new SnapshotPosition(13, 1, 1)));
+        bench.step(new Event.SnapshotTaken(new SnapshotPosition(13, 1, 1), 1));
         assertThat(bench.last(Effect.CompactLog.class).firstIndex()).isEqualTo(13);
     }
 
@@ -301,7 +301,7 @@ class SnapshotProtocolTest {
         assertThat(bench.core.status().role()).isEqualTo(Role.LEADER);
         assertThat(bench.core.status().commitIndex()).isEqualTo(6);
         bench.connect(A);
-        bench.receive(A, new Message.Join(3, LINEAGE, 2, 1, FeatureLevels.NEWEST));
+        bench.receive(A, new Message.Join(3, LINEAGE, 2, 1, FeatureLevels.NEWEST, false));
         bench.receive(A, new Message.Mismatch(3, 5, 2, 1, 0));
         assertThat(bench.last(Effect.SendSnapshot.class)).isEqualTo(new Effect.SendSnapshot(A, 5));
     }
@@ -325,15 +325,15 @@ class SnapshotProtocolTest {
     /** Leads epoch 1 alone, its log is 5 to 8, its newest snapshot at 7. */
     private static CoreBench compactedLeader() {
         CoreBench bench = leaderAlone(NO_MARGIN, 8);
-        bench.step(new Event.SnapshotTaken(new SnapshotPosition(4, 1, 1)));
-        bench.step(new Event.SnapshotTaken(new SnapshotPosition(7, 1, 1)));
+        bench.step(new Event.SnapshotTaken(new SnapshotPosition(4, 1, 1), 1));
+        bench.step(new Event.SnapshotTaken(new SnapshotPosition(7, 1, 1), 1));
         return bench;
     }
 
     private static void joins(CoreBench bench, long lastIndex) {
         bench.forget();
         bench.connect(B);
-        bench.receive(B, new Message.Join(1, bench.core.status().lineage(), lastIndex, 1, FeatureLevels.NEWEST));
+        bench.receive(B, new Message.Join(1, bench.core.status().lineage(), lastIndex, 1, FeatureLevels.NEWEST, false));
         assertThat(bench.sent(Message.Append.class)).containsExactly(append(1, 4, 1, 8));
         bench.receive(B, new Message.Mismatch(1, 4, lastIndex, 1, 0));
     }

@@ -94,7 +94,7 @@ class SpareSettingTest {
         reports(bench, B);
         assertThat(proposals(bench)).isEmpty();
         bench.connect(C);
-        bench.receive(C, new Message.Join(6, LINEAGE, 2, 6, 1));
+        bench.receive(C, new Message.Join(6, LINEAGE, 2, 6, 1, false));
         reports(bench, C);
         assertThat(proposals(bench)).singleElement().matches(Configuration::commitsWithoutOne);
     }

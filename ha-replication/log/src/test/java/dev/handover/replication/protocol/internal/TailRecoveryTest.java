@@ -151,7 +151,7 @@ class TailRecoveryTest {
                 .as("before its own epoch is durable")
                 .containsExactly(new Message.Prepare(6, 2, 1));
         bench.persist();
-        bench.receive(C, new Message.Join(6, LINEAGE, 1, 1, 1));
+        bench.receive(C, new Message.Join(6, LINEAGE, 1, 1, 1, false));
         bench.step(new Event.Read(List.of(9L)));
         assertThat(bench.core.status().asksToWait()).isTrue();
         for (int i = 0; i < 40; i++) {

@@ -65,7 +65,7 @@ final class SimSnapshots implements Excerpts.Files {
                     isTaking = false;
                     disk.add(info);
                     disk.prune();
-                    node.step(new Event.SnapshotTaken(info.position()));
+                    node.step(new Event.SnapshotTaken(info.position(), 1));
                 }));
     }
 

@@ -43,7 +43,8 @@ class VoterMembersTest {
         NodeId d = NodeId.of("d");
         MemberBoard board = new MemberBoard();
         long tomorrow = (System.currentTimeMillis() + 86_400_000) << 16;
-        board.announced(new Announced(d, tomorrow, MemberCodec.encode(new Member(d, "old", 1, 1, 1, Map.of()))));
+        board.announced(
+                new Announced(d, tomorrow, MemberCodec.encode(new Member(d, "old", 1, 1, 1, Map.of(), Map.of()))));
         VoterMembers members = new VoterMembers(
                 Environment.SYSTEM,
                 d,
@@ -53,7 +54,7 @@ class VoterMembersTest {
         List<List<Member>> seen = new ArrayList<>();
         members.watch(seen::add);
         members.connected(A);
-        Member present = new Member(d, "new", 2, 1, 1, Map.of());
+        Member present = new Member(d, "new", 2, 1, 1, Map.of(), Map.of());
         CompletableFuture<Void> visible = members.announce(present);
 
         members.received(A, board.members());
@@ -74,7 +75,7 @@ class VoterMembersTest {
         List<List<Member>> seen = new ArrayList<>();
         members.watch(seen::add);
         members.connected(A);
-        byte[] gone = MemberCodec.encode(new Member(A, "host", 1, 1, 1, Map.of()));
+        byte[] gone = MemberCodec.encode(new Member(A, "host", 1, 1, 1, Map.of(), Map.of()));
         members.received(A, new Members(List.of(new Announced(A, 1, gone))));
         members.disconnected(A);
 

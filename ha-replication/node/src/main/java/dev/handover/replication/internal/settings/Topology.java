@@ -2,7 +2,6 @@ package dev.handover.replication.internal.settings;
 
 import dev.handover.NodeId;
 import dev.handover.coordination.ConfigurationStore;
-import dev.handover.coordination.Member;
 import dev.handover.replication.protocol.internal.LeaseOptions;
 import dev.handover.replication.protocol.internal.ReplicaLimit;
 import dev.handover.replication.protocol.internal.SpareSetting.Wish;

@@ -33,7 +33,7 @@ class SlowTransfersTest {
     private final SlowTransfers transfers = new SlowTransfers();
 
     private static FollowerStatus follower(NodeId node, long durableIndex) {
-        return new FollowerStatus(new ReplicaId(node, LOG), true, true, durableIndex, 0);
+        return new FollowerStatus(new ReplicaId(node, LOG), true, true, durableIndex, 0, false);
     }
 
     private static Configuration configuration(long epoch, String why) {
@@ -53,8 +53,8 @@ class SlowTransfersTest {
                 .isEqualTo(C);
         for (FollowerStatus unfit : List.of(
                 follower(B, 5_000),
-                new FollowerStatus(new ReplicaId(B, LOG), false, true, 10_000, 0),
-                new FollowerStatus(new ReplicaId(B, LOG), true, false, 10_000, 0))) {
+                new FollowerStatus(new ReplicaId(B, LOG), false, true, 10_000, 0, false),
+                new FollowerStatus(new ReplicaId(B, LOG), true, false, 10_000, 0, false))) {
             assertThat(transfers.target(A, DISK, List.of(unfit, BOTH.get(1)), Set.of(), EVEN))
                     .isEqualTo(C);
         }
