@@ -3,6 +3,7 @@ package dev.handover.guard;
 import dev.handover.guard.ServiceStatus.State;
 import dev.handover.internal.Timers;
 import dev.handover.logging.internal.Loggers;
+import dev.handover.guard.internal.BreakerState;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,15 +47,16 @@ final class BreakerProbe {
 
     /** Returns the state, and starts a probe if one is due. {@code limitNanos} is the guard's time limit. */
     ServiceStatus status(GuardStatus guard, long limitNanos) {
-        if (guard.breaker().equals("switched open")) {
+        BreakerState state = BreakerState.of(guard.breaker());
+        if (state == BreakerState.SWITCHED_OPEN) {
             return SWITCHED_OPEN;
         } else if (breaker == null) {
             return new ServiceStatus(State.UNKNOWN, "its guard has no circuit breaker");
         }
-        return switch (guard.breaker()) {
-            case "closed" -> closed(breaker, guard);
-            case "forced open" -> new ServiceStatus(State.DOWN, "its circuit breaker was opened by hand");
-            case "open", "half open" ->
+        return switch (state) {
+            case CLOSED -> closed(breaker, guard);
+            case FORCED_OPEN -> new ServiceStatus(State.DOWN, "its circuit breaker was opened by hand");
+            case OPEN, HALF_OPEN ->
                 guard.openFor().isZero()
                         ? afterWait(breaker, limitNanos)
                         : new ServiceStatus(State.DOWN, "its circuit breaker is open");

@@ -2,6 +2,7 @@ package dev.handover.guard;
 
 import dev.handover.FencedException;
 import dev.handover.HandoverException;
+import dev.handover.guard.internal.BreakerState;
 import dev.handover.guard.internal.BreakerSwitch;
 import dev.handover.guard.internal.ForcedBreakers;
 import dev.handover.logging.internal.Loggers;
@@ -20,7 +21,6 @@ import io.github.resilience4j.timelimiter.TimeLimiter;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -614,11 +614,10 @@ final class Layers implements BlockingCall.Counter {
         BreakerSwitch before = switched.get();
         CircuitBreaker.State state = breaker == null ? null : breaker.getState();
         BreakerSwitch decision = before != null ? before : switched.get();
-        String own =
-                state == null ? "none" : state.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        BreakerState own = state == null ? BreakerState.NONE : BreakerState.valueOf(state.name());
         return new GuardStatus(
                 name,
-                decision == null ? own : decision.state(),
+                decision == null ? own.text() : decision.state(),
                 state == CircuitBreaker.State.OPEN
                         ? Duration.ofNanos(Math.max(0, openUntil.nanos - time.nanos()))
                         : Duration.ZERO,

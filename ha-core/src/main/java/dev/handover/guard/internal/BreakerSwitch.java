@@ -25,7 +25,7 @@ public record BreakerSwitch(String name, boolean open, String user, Instant sinc
 
     /** Returns {@code switched open} or {@code disabled}. */
     public String state() {
-        return open ? "switched open" : "disabled";
+        return (open ? BreakerState.SWITCHED_OPEN : BreakerState.DISABLED).text();
     }
 
     /** Returns the state, the user and the end, in one line. */

@@ -6,6 +6,7 @@ import dev.handover.Role;
 import dev.handover.archive.ArchiveStatus;
 import dev.handover.breakers.internal.BreakerSwitches;
 import dev.handover.continuity.Dependency;
+import dev.handover.internal.ChangeKind;
 import dev.handover.ops.internal.verdict.Finding;
 import dev.handover.ops.internal.verdict.Finding.Kind;
 import dev.handover.ops.internal.verdict.ReplicaReport;
@@ -86,7 +87,7 @@ final class NodeFindings {
     /** Callers only wait for a moment in a transfer. The replica itself reports one that does not end. */
     private static boolean isTakingOverInOrder(GroupStatus status) {
         return status.configuration() != null
-                && status.configuration().reason().startsWith("transfer from ")
+                && ChangeKind.of(status.configuration().reason()).isTransfer()
                 && status.leaderless() == null
                 && status.stalled() == null;
     }

@@ -4,6 +4,7 @@ import dev.handover.guard.EndpointGroup;
 import dev.handover.guard.EndpointStatus;
 import dev.handover.guard.GuardRegistry;
 import dev.handover.guard.GuardStatus;
+import dev.handover.guard.internal.BreakerState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -19,7 +20,6 @@ import java.util.function.Supplier;
  * }</pre>
  */
 public final class OpsGuards {
-    private static final String OPEN = "open";
 
     private OpsGuards() {}
 
@@ -57,14 +57,15 @@ public final class OpsGuards {
         figures.put("retries left", guard.retriesLeft());
         figures.put("retries refused", (double) guard.retriesRefused());
         boolean full = guard.limit() > 0 && guard.inUse() >= guard.limit();
+        BreakerState breaker = BreakerState.of(guard.breaker());
         OpsLevel level =
-                switch (guard.breaker()) {
-                    case OPEN, "forced open" -> OpsLevel.BAD;
-                    case "half open" -> OpsLevel.WARN;
+                switch (breaker) {
+                    case OPEN, FORCED_OPEN -> OpsLevel.BAD;
+                    case HALF_OPEN -> OpsLevel.WARN;
                     default -> full ? OpsLevel.WARN : OpsLevel.OK;
                 };
-        String state = guard.breaker().equals("none") ? "no breaker" : guard.breaker();
-        if (guard.breaker().equals(OPEN)) {
+        String state = breaker == BreakerState.NONE ? "no breaker" : guard.breaker();
+        if (breaker == BreakerState.OPEN) {
             state += " for " + seconds(guard.openFor());
         }
         return new OpsItem("guards", guard.name(), level, full ? state + ", full" : state, figures);

@@ -5,6 +5,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Role;
 import dev.handover.logging.internal.Loggers;
+import dev.handover.internal.ChangeKind;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.TransferResult;
@@ -89,7 +90,7 @@ final class Alignment {
         long now = instance.now();
         Long since = ledSince.putIfAbsent(group, now);
         return (since == null || now - since < AGAIN.toNanos())
-                && configuration.reason().startsWith("transfer from");
+                && ChangeKind.of(configuration.reason()).isTransfer();
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.handover.continuity.internal.dependency;
 
 import dev.handover.guard.Guard;
+import dev.handover.guard.internal.BreakerState;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,9 +21,9 @@ public final class BreakerMonitor {
     public synchronized void checkGuards(List<Guard> guards) {
         Set<String> now = new HashSet<>();
         for (Guard guard : guards) {
-            String state = guard.status().breaker();
-            boolean stillProbes = state.equals("half open") && open.contains(guard.name());
-            if (state.equals("open") || state.equals("forced open") || stillProbes) {
+            BreakerState state = BreakerState.of(guard.status().breaker());
+            boolean stillProbes = state == BreakerState.HALF_OPEN && open.contains(guard.name());
+            if (state == BreakerState.OPEN || state == BreakerState.FORCED_OPEN || stillProbes) {
                 now.add(guard.name());
             }
         }

@@ -2,6 +2,7 @@ package dev.handover.continuity.internal.failover;
 
 import dev.handover.NodeId;
 import dev.handover.continuity.internal.audit.Failover.Identity;
+import dev.handover.internal.ChangeKind;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,45 +15,34 @@ import org.jspecify.annotations.Nullable;
  * @param seenNanos when this process applied the entry, by its monotonic clock
  */
 public record EpochStart(Identity identity, long index, long knownIndex, String reason, long seenNanos) {
-    private static final String HAND_OVER = "transfer from ";
-    private static final String FAILOVER = "take-over from ";
-
-    /** Returns whether a configuration with this reason has another leader than the previous one. */
-    static boolean changesLeader(String reason) {
-        return reason.startsWith(HAND_OVER) || reason.startsWith(FAILOVER);
-    }
-
-    /** Returns whether a tool has stored a configuration with this reason for a disposable group. */
-    static boolean isRestore(String reason) {
-        return reason.startsWith("restored from the archive");
-    }
+    private static final String FROM = " from ";
 
     /** Returns whether this site has begun to lead after a planned switch, which is no failure. */
     boolean isSiteSwitch() {
-        return reason.startsWith("site switch");
+        return ChangeKind.of(reason) == ChangeKind.SITE_SWITCH;
     }
 
     /** Returns whether a disposable group continues after all its instances were stopped, which is no failure. */
     boolean isReopening() {
-        return reason.equals("continued after an orderly stop");
+        return ChangeKind.of(reason) == ChangeKind.REOPENING;
     }
 
     /** Returns whether a disposable group continues after all its members were lost. */
     boolean isRestart() {
-        return reason.startsWith("restarted") || reason.equals("continued from the database");
+        return ChangeKind.of(reason) == ChangeKind.RESTART;
     }
 
     boolean isSiteLost() {
-        return reason.startsWith("site lost");
+        return ChangeKind.of(reason) == ChangeKind.SITE_LOST;
     }
 
     boolean isHandOver() {
-        return reason.startsWith(HAND_OVER);
+        return ChangeKind.of(reason).isTransfer();
     }
 
     /** Returns whether a leader gives this reason when it transfers the leadership because it stops in order. */
     static boolean isOrderlyStop(String reason) {
-        return reason.startsWith(HAND_OVER) && reason.endsWith(": it is being stopped");
+        return ChangeKind.of(reason).isTransfer() && reason.endsWith(": it is being stopped");
     }
 
     /** Returns the previous leader; null if the reason does not name it. */
@@ -61,10 +51,8 @@ public record EpochStart(Identity identity, long index, long knownIndex, String 
         if (isSiteLost()) {
             return NodeId.OTHER_SITE;
         }
-        String prefix = isHandOver() ? HAND_OVER : FAILOVER;
+        int begin = reason.indexOf(FROM) + FROM.length();
         int end = reason.indexOf('/');
-        return reason.startsWith(prefix) && end > prefix.length()
-                ? NodeId.of(reason.substring(prefix.length(), end))
-                : null;
+        return ChangeKind.of(reason).changesLeader() && end > begin ? NodeId.of(reason.substring(begin, end)) : null;
     }
 }

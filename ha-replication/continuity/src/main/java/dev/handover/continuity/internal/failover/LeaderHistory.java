@@ -10,6 +10,7 @@ import dev.handover.continuity.internal.availability.AvailabilityProbe;
 import dev.handover.continuity.internal.availability.ProbeResults;
 import dev.handover.continuity.internal.support.CoalescingTimer;
 import dev.handover.event.HaEvent.TakeOver;
+import dev.handover.internal.ChangeKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -85,8 +86,8 @@ public final class LeaderHistory {
 
     /** Adds the leader according to a configuration. */
     public synchronized void leads(long epoch, NodeId leader, String reason) {
-        leaders.put(epoch, new LeaderSeen(leader, EpochStart.changesLeader(reason)));
-        if (EpochStart.isRestore(reason)) {
+        leaders.put(epoch, new LeaderSeen(leader, ChangeKind.of(reason).changesLeader()));
+        if (ChangeKind.of(reason) == ChangeKind.RESTORE) {
             restoredEpoch = epoch;
         }
         if (leaders.size() > MAX_KEPT) {

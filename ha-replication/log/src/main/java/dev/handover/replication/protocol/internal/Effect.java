@@ -184,7 +184,15 @@ public sealed interface Effect {
     record MembersChanged(long id, NodeId node, MembersOutcome outcome, long epoch, String detail) implements Effect {}
 
     /** The replica has stopped itself permanently. It sends, persists and applies nothing more. */
-    record Faulted(String reason) implements Effect {}
+    record Faulted(String reason, Cause cause) implements Effect {
+        /** What has failed. */
+        public enum Cause {
+            /** The state machine; the log is intact. */
+            APPLICATION,
+            /** The disk or the protocol; the log may never be readable again. */
+            REPLICA
+        }
+    }
 
     /** Answers {@link Event.Stop}: everything is handed over, or this was not possible in time. */
     record Stopped(String detail) implements Effect {}

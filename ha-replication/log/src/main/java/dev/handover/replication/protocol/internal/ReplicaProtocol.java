@@ -439,7 +439,8 @@ public final class ReplicaProtocol {
         roles.fail(why);
         membership.end();
         state.ended = true;
-        state.effects.add(new Effect.Faulted(why));
+        state.effects.add(
+                new Effect.Faulted(why, logIsSound ? Effect.Faulted.Cause.APPLICATION : Effect.Faulted.Cause.REPLICA));
     }
 
     // ---- status

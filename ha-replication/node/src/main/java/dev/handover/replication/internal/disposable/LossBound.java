@@ -6,6 +6,7 @@ import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStatus;
 import dev.handover.archive.internal.upload.UploadProgress;
 import dev.handover.logging.internal.Loggers;
+import dev.handover.internal.ChangeKind;
 import dev.handover.replication.internal.context.GroupExtension.Intake;
 import dev.handover.replication.internal.extensions.ArchiveExtension;
 import dev.handover.replication.internal.replica.Replica;
@@ -36,7 +37,6 @@ final class LossBound {
     private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final int MAX_DOUBLINGS = 5;
-    private static final String GIVES_WAY = "it cannot use the archive";
 
     /** Entries that were committed at about the same time. */
     private static final class Slice {
@@ -172,7 +172,7 @@ final class LossBound {
     private void giveWay(long nowNanos, long waitedNanos) {
         Configuration known = replica.standing().configuration();
         boolean wasGivenInVain = known != null
-                && known.reason().endsWith(GIVES_WAY)
+                && ChangeKind.of(known.reason()) == ChangeKind.TRANSFER_FOR_ARCHIVE
                 && (epoch < known.epoch() || restorableTo() < epochIndex);
         long pauseNanos = boundNanos << Math.min(attempts, MAX_DOUBLINGS);
         if (nowNanos - gaveWayNanos >= pauseNanos
@@ -181,11 +181,17 @@ final class LossBound {
                 && !replica.standing().isLastCopy(replica.self())) {
             gaveWayNanos = nowNanos;
             attempts++;
-            replica.calls().leadershipTransfers().ask(null, GIVES_WAY).whenComplete((result, failure) -> {
-                if (failure != null) {
-                    LOG.debug("{} has not given way to a node that may reach the archive", replica.label(), failure);
-                }
-            });
+            replica.calls()
+                    .leadershipTransfers()
+                    .ask(null, ChangeKind.ARCHIVE_UNUSABLE)
+                    .whenComplete((result, failure) -> {
+                        if (failure != null) {
+                            LOG.debug(
+                                    "{} has not given way to a node that may reach the archive",
+                                    replica.label(),
+                                    failure);
+                        }
+                    });
         }
     }
 

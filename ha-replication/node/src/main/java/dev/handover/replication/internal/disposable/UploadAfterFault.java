@@ -4,6 +4,7 @@ import dev.handover.Configuration;
 import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.extensions.ArchiveExtension;
 import dev.handover.replication.internal.replica.Replica;
+import dev.handover.replication.protocol.Effect.Faulted.Cause;
 import dev.handover.replication.register.internal.RestartRules;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -19,9 +20,6 @@ import org.slf4j.Logger;
 final class UploadAfterFault {
     private static final Logger LOG = Loggers.of("dev.handover.replication");
     private static final Duration ATTEMPT = Duration.ofSeconds(10);
-
-    /** After other faults, the log may never be readable again. */
-    private static final String LEAVES_THE_LOG_INTACT = "The application failed";
 
     private final Replica replica;
     private final GroupRegister register;
@@ -72,7 +70,7 @@ final class UploadAfterFault {
     }
 
     private boolean isLogIntact() {
-        return String.valueOf(replica.standing().fault()).contains(LEAVES_THE_LOG_INTACT);
+        return replica.shutdown().faultCause() == Cause.APPLICATION;
     }
 
     /** A replica that is no longer a member has nothing that the others lack, or it has another history. */

@@ -180,7 +180,7 @@ public final class EffectExecutor {
             replica.publish(new HaEvent.Paced(
                     replica.environment().now(), replica.self().node(), replica.group(), paced.behind()));
         } else if (effect instanceof Effect.Faulted faulted) {
-            shutdown.faulted(RecoverAdvice.complete(faulted.reason(), replica));
+            shutdown.faulted(RecoverAdvice.complete(faulted.reason(), replica), faulted.cause());
         } else if (effect instanceof Effect.Stopped stop) {
             shutdown.left(stop.detail());
         }

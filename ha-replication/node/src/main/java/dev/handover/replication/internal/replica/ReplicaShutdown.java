@@ -7,6 +7,7 @@ import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.status.StatusListeners;
 import dev.handover.replication.internal.threads.FatalErrorReport;
 import dev.handover.replication.protocol.internal.Event;
+import dev.handover.replication.protocol.Effect.Faulted.Cause;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,8 @@ public final class ReplicaShutdown {
     private final LeaderWork leaderWork;
     private boolean partsEnded;
     private @Nullable String dismissal;
+
+    private volatile @Nullable Cause faultCause;
 
     /** Whether the replica has ended. A field, because the event loop reads it for each event. */
     public boolean ended;
@@ -121,7 +124,7 @@ public final class ReplicaShutdown {
         if (dismissal == null) {
             end(replica.closed(), detail);
         } else {
-            faulted(dismissal);
+            faulted(dismissal, Cause.APPLICATION);
         }
     }
 
@@ -136,19 +139,29 @@ public final class ReplicaShutdown {
      * process has its id.
      */
     public void nodeFailed(String why) {
-        faulted(replica.label() + " " + why);
+        faulted(replica.label() + " " + why, Cause.REPLICA);
         replica.flush();
     }
 
     /** Stops the replica, because its own code has thrown an exception. */
     public void defect(Throwable e) {
         LOG.error("{} defect in the replica's own code", replica.label(), e);
-        faulted(replica.label() + " defect in the replica's own code: " + e
-                + ". It has stopped itself; restart the process, and report this with the log's lines before it");
+        faulted(
+                replica.label() + " defect in the replica's own code: " + e
+                        + ". It has stopped itself; restart the process, and report this with the log's lines before it",
+                Cause.REPLICA);
+    }
+
+    /** Returns the cause of the first fault; null without one. Any thread. */
+    public @Nullable Cause faultCause() {
+        return faultCause;
     }
 
     /** Stops the replica with a fault, which is reported once. */
-    void faulted(String why) {
+    void faulted(String why, Cause cause) {
+        if (faultCause == null) {
+            faultCause = cause;
+        }
         news.fault(why);
         if (!partsEnded) {
             end(new ReplicaFaultedException(replica.label() + " has stopped itself: " + why), why);

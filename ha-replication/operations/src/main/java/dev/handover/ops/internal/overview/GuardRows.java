@@ -3,6 +3,7 @@ package dev.handover.ops.internal.overview;
 import dev.handover.Registration;
 import dev.handover.guard.GuardRegistry;
 import dev.handover.guard.GuardStatus;
+import dev.handover.guard.internal.BreakerState;
 import dev.handover.guard.internal.BreakerSwitch;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -80,8 +81,8 @@ public final class GuardRows {
         return new Row(TABLE)
                 .with("name", now.name())
                 .with("instances", 1)
-                .with("open", List.of("open", "forced open", "switched open").contains(now.breaker()) ? 1 : 0)
-                .with("probing", now.breaker().equals("half open") ? 1 : 0)
+                .with("open", BreakerState.of(now.breaker()).isOpen() ? 1 : 0)
+                .with("probing", BreakerState.of(now.breaker()) == BreakerState.HALF_OPEN ? 1 : 0)
                 .with("succeeded", increase(now, before, GuardStatus::succeeded))
                 .with("failed", increase(now, before, GuardStatus::failed))
                 .with("refused", increase(now, before, status -> status.refusedOpen() + status.refusedFull()))

@@ -1,0 +1,53 @@
+package dev.handover.internal;
+
+/**
+ * Why a group's configuration has changed. Configurations and barriers store this only as the text of their reason, so
+ * these texts are a format, and must not be reworded.
+ */
+public enum ChangeKind {
+    /** A leadership transfer, because the leader cannot use the archive. */
+    TRANSFER_FOR_ARCHIVE,
+    /** Any other leadership transfer. */
+    TRANSFER,
+    FAILOVER,
+    /** A tool has restored a disposable group. */
+    RESTORE,
+    SITE_SWITCH,
+    SITE_LOST,
+    /** A disposable group continues after all its instances were stopped. */
+    REOPENING,
+    /** A disposable group continues after all its members were lost. */
+    RESTART,
+    OTHER;
+
+    /** Ends the reason of a {@link #TRANSFER_FOR_ARCHIVE}. */
+    public static final String ARCHIVE_UNUSABLE = "it cannot use the archive";
+
+    /** Returns the kind of a stored reason. */
+    public static ChangeKind of(String reason) {
+        if (reason.startsWith("transfer from ")) {
+            return reason.endsWith(ARCHIVE_UNUSABLE) ? TRANSFER_FOR_ARCHIVE : TRANSFER;
+        } else if (reason.startsWith("take-over from ")) {
+            return FAILOVER;
+        } else if (reason.startsWith("restored from the archive")) {
+            return RESTORE;
+        } else if (reason.startsWith("site switch")) {
+            return SITE_SWITCH;
+        } else if (reason.startsWith("site lost")) {
+            return SITE_LOST;
+        } else if (reason.equals("continued after an orderly stop")) {
+            return REOPENING;
+        }
+        return reason.startsWith("restarted") || reason.equals("continued from the database") ? RESTART : OTHER;
+    }
+
+    /** Returns whether the leader has handed over. */
+    public boolean isTransfer() {
+        return this == TRANSFER || this == TRANSFER_FOR_ARCHIVE;
+    }
+
+    /** Returns whether the reason names the former leader, after the word "from". */
+    public boolean changesLeader() {
+        return isTransfer() || this == FAILOVER;
+    }
+}
