@@ -61,7 +61,7 @@ final class LeaseObserver {
         if (lease == null
                 || lease.lease().millis() == 0
                 || lease.lease().instance().equals(self)
-                || change != null && change.epoch() > lease.lease().epoch()) { // older releases have no leases
+                || change != null && change.epoch() > lease.lease().epoch()) { // previews 1 to 4 stored no leases
             return vacantNanos;
         }
         long endNanos = sinceNanos + TimeUnit.MILLISECONDS.toNanos(lease.lease().millis());

@@ -25,10 +25,7 @@ public record RecordChain(List<HashedRecord> records) {
                 : records.get(records.size() - 1).checkpoint();
     }
 
-    /**
-     * Returns the chain id for the next record. Older releases write records without the id, also while newer ones are
-     * running.
-     */
+    /** Returns the chain id for the next record. Records without one are in preview-2/stored-history.zip. */
     private String chain() {
         for (int i = records.size() - 1; i >= 0; i--) {
             if (!records.get(i).chain().isEmpty()) {

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 /**
  * Moves the boot records of a group's former replicas into its {@link BootArchive}, after one of its replicas has
  * started. A replica is a former one if it is not in sync, and its node does not run or has another log. Records of
- * condemned replicas stay in their own znodes, where earlier releases look for them, too.
+ * condemned replicas stay in their own znodes.
  *
  * <p>All changes are made in one transaction, on the versions that were read. If anything has changed meanwhile, for
  * example because the started replica was admitted, nothing is moved. The operation is then repeated a few times, and

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first replica of a new group claims it. So does any replica in the in-sync set, because it has kept the group,
  * under whatever name before. An election has no such replica after a restart, so any may claim it when no member runs.
- * Groups of earlier releases have no owner until then, and accept every replica.
+ * Groups of preview 1 have no owner until then, and accept every replica. Needed for preview-1/stored-closed.zip.
  */
 final class ClaimGroup extends ZooKeeperOperation<Boolean> {
     private static final int FORMAT = 1;

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  * reason=a does not answer
  * leaseNanos=200000000           only while leases are in use
  * removed=d,e                    only while nodes are removed
- * spare=1                        only if it is not 0. Older releases refuse the key; they would take over alone
+ * spare=1                        only if it is not 0
  * </pre>
  */
 final class ConfigurationZnode {

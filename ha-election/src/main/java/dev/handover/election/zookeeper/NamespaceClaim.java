@@ -13,12 +13,12 @@ import org.slf4j.Logger;
 /**
  * Keeps apart applications that rely on their Curator namespaces for that. The first one records its namespace in the
  * cluster, and a client with another one is refused, or warned if the user has named the cluster. The namespace is not
- * part of the paths, because running nodes of earlier releases would then elect a second leader. Any thread.
+ * part of the paths, because stored groups would then not be found. Any thread.
  */
 final class NamespaceClaim {
     private static final Logger LOG = Loggers.of(NamespaceClaim.class);
     private static final String RECORD = "curator-namespace";
-    /** Follows the namespace. Without it, nodes of an earlier release would refuse to share a named cluster. */
+    /** Follows the namespace in stored claims of a named cluster. No stored sample has a claim. */
     private static final String OLDER = "\nolder";
 
     private final String own;
@@ -39,7 +39,7 @@ final class NamespaceClaim {
             return CompletableFuture.completedFuture("");
         }
 
-        String claim = isDefault() ? own : own + OLDER; // earlier releases compare the default's bytes
+        String claim = isDefault() ? own : own + OLDER; // as preview 12 stores it
         return records.compareAndSet(RECORD, RecordStore.NOT_EXISTING, claim.getBytes(StandardCharsets.UTF_8))
                 .thenApply(outcome -> refusal(outcome instanceof RecordOutcome.Applied ? claim : found(outcome)));
     }

@@ -38,7 +38,7 @@ import org.slf4j.Logger;
  * time, and renew this continually. The leadership is valid for four fifths of it, without a message, so a slow replica
  * does not disturb it. After a transfer, the next leader waits until this one's tasks have returned, for at most the
  * patience. The pledges are also renewed while the group is idle. While an in-sync replica gives no pledge, because it
- * has no patience, is disconnected, or runs an earlier release, reads confirm the leadership for half of the failure
+ * has no patience or is disconnected, reads confirm the leadership for half of the failure
  * time-out each. The next two paragraphs apply without a patience.
  *
  * <p>{@link Leadership.Leading#isValid()} makes a linearizable read each time (R16): every other in-sync replica

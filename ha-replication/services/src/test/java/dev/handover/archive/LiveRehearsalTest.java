@@ -193,7 +193,7 @@ class LiveRehearsalTest {
                     .get(20, SECONDS);
             answer = CommitQuestion.ask(live, GROUP, Duration.ofMillis(200));
             assertThat(answer.committed()).contains(noted);
-            assertThat(answer.unanswered()).contains("did not answer within 200 ms", "an older release");
+            assertThat(answer.unanswered()).contains("did not answer within 200 ms", "cut off");
         }
     }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Removes entries when their time to live has ended. The leader does it at once. Another instance does it a second
- * later, in case the leader is of an earlier release and does not use its {@link SharedState}. Nothing is sent before
+ * later, in case the leader does not use its {@link SharedState}. Nothing is sent before
  * an entry is due, except by a follower whose {@link SteadyClock} is in doubt. Reads do not depend on this: they leave
  * out what is due.
  */

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * 17  sharers of caches        node, number of shared states with caches in its process
  * 20  bursts and keys          see {@link BurstReport}
  * </pre>
+ *
+ * <p>Kinds below 11 are needed for preview-3/stored-sites.zip.
  */
 final class RequestCodec {
     /** The letters HSS, and format 1. */

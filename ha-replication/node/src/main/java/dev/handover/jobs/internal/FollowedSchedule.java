@@ -125,7 +125,7 @@ final class FollowedSchedule {
         }
     }
 
-    /** Returns null for an outdated record, which a leader of an earlier release or on the other site leaves. */
+    /** Returns null for an outdated record, which remains while the other site leads. */
     private RecordView.@Nullable Seen ofLeader() {
         RecordView.Seen seen = view == null ? null : view.seen();
         JobLeadership.Predecessor leader = job.leadership().predecessor();

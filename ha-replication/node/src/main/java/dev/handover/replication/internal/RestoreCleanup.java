@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 /**
  * Reads a restored state of any group, and writes the commands that remove what must not return. They are ordinary
- * commands, so that earlier releases can start from the restored state. Not thread-safe.
+ * commands. Not thread-safe.
  */
 public interface RestoreCleanup {
     /** Takes the state machine's part of the snapshot with which the state begins. */

@@ -246,7 +246,8 @@ record InstanceReport(
         return fields.encode();
     }
 
-    /** Decodes a report. It can outlive its instance, and those of early previews lack some or all vitals.
+    /** Decodes a report. It can outlive its instance, and those of previews 1 to 7 lack some or all vitals. No stored
+     * sample has one without vitals; see {@code SwitchCoreTest}.
      *
      * @throws IllegalArgumentException if it is invalid; the message contains the content
      */

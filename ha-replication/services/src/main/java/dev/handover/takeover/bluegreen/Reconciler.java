@@ -55,7 +55,7 @@ record Reconciler(String service, String colour, String version, boolean takesOv
                 : giveBack(record, evidence, observed);
     }
 
-    /** Names the wanted build in a record that is new, or that an earlier release has written. */
+    /** Names the wanted build in a record that is new, or that previews 1 to 6 have stored. */
     private static @Nullable SwitchRecord identify(SwitchRecord record, Evidence evidence) {
         Versions versions = record.versions();
         Release serving = evidence.running(record.live());

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * A version in a colour. The same version can run in both colours, with different settings.
  *
- * @param versions each as {@code NAME@BUILD}, or only the name if Handover of an earlier release has reported it.
+ * @param versions each as {@code NAME@BUILD}, or only the name if one of previews 1 to 6 has stored it.
  *     Usually one; none if the version is not known yet
  */
 record Release(String colour, List<String> versions) {

@@ -107,7 +107,10 @@ record Versions(Release wanted, @Nullable Release previous, int standIns, List<S
         }
     }
 
-    /** An earlier release drops the wanted version when it writes the record. It then follows from the last switch. */
+    /**
+     * Previews 1 to 6 stored no wanted version, which then follows from the last switch. No stored sample has such a
+     * record; see {@code WantedVersionTest}.
+     */
     static Versions decode(Fields from, @Nullable Switching last, List<HistoryLine> history) {
         Versions stored = new Versions(
                 Release.of(from.text("wanted.colour", from.text("live")), from.text("wanted.version", "")),
@@ -130,7 +133,7 @@ record Versions(Release wanted, @Nullable Release previous, int standIns, List<S
                 chosen = line.to();
             }
         }
-        // Between two earlier releases, a take-over was final.
+        // In those previews, a take-over was final.
         return chosen.equals(last.from()) && Release.hasBuild(last.fromVersion())
                 ? before.wanting(last.source(), last.target()).withStandIns(1)
                 : before.after(last.at(SwitchStep.COMMIT, ""));

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * value = nothing, for null | u8 1, encoded value
  * </pre>
  *
- * Previews write and read only the first form. A text that they {@linkplain CacheKeys#mayBeGuessed may have guessed}
- * gets the second form with an empty key, so that their entries are recognized.
+ * Previews 4 and 5 stored only the first form. A text that they {@linkplain CacheKeys#mayBeGuessed may have guessed}
+ * gets the second form with an empty key, so that their entries are recognized. No stored sample has such an entry, or
+ * one of their stamps; see {@code SharedCacheTest}.
  */
 final class EntryFormat {
     static final String OPAQUE = "~";
@@ -71,7 +72,7 @@ final class EntryFormat {
         return valueOffset(entry) == 0 && CacheKeys.mayBeGuessed(name);
     }
 
-    /** The stamps of previews are one byte shorter. */
+    /** The stamps that previews 4 and 5 have stored are one byte shorter. */
     static boolean isStampOfPreview(byte[] stamp) {
         return stamp.length == Long.BYTES;
     }

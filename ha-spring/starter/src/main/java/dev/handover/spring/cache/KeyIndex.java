@@ -21,9 +21,10 @@ import org.slf4j.Logger;
  * bytes, and hash codes differ between processes, so each instance decodes the stored keys into a hash table of its
  * own. Each call first applies what has changed in the copy. Never waits for the group. Any thread.
  *
- * <p>A preview puts and evicts such keys under a text that cannot be traced to them. So each of these writes outdates
- * all earlier entries. Stamps are dropped oldest first, so an entry also needs an <em>anchor</em>: a stamp from before
- * it, which shows that no later one of a preview is missing. {@link StampTrimmer} keeps it.
+ * <p>Previews 4 and 5 put and evicted such keys under a text that cannot be traced to them. So each of these writes
+ * that is still stored outdates all earlier entries. Stamps are dropped oldest first, so an entry also needs an
+ * <em>anchor</em>: a stamp from before it, which shows that no later one of those previews is missing. {@link
+ * StampTrimmer} keeps it. Preview 12 uses no entry without an anchor either.
  */
 final class KeyIndex {
     private static final Logger LOG = Loggers.of(KeyIndex.class);

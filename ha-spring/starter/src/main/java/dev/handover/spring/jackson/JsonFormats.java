@@ -24,11 +24,13 @@ import tools.jackson.databind.cfg.DateTimeFeature;
  * <ul>
  *   <li>The <em>plain</em> format has the mapper's own settings. It is used for every value that it preserves.
  *   <li>The <em>exact</em> format also preserves time zones, offsets and final fields. Its JSON is followed by a tab,
- *       which other readers, such as earlier releases, skip.
+ *       which other readers skip.
  * </ul>
  *
  * <p>JSON without the tab is never read in the exact format. A command in an existing log would otherwise change its
  * meaning, and a replica that replays it would differ from one that has a snapshot.
+ *
+ * <p>Previews 2 and 3 stored all values in the plain format. No stored sample has JSON; see {@code JsonValuesTest}.
  */
 final class JsonFormats {
     private static final byte EXACT = '\t';

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of the archive's table in which a leader that writes through keeps its mark and its newest entries. No
- * list of the archive shows them, so earlier releases ignore them. Numbers have 16 hexadecimal digits, and the names
+ * list of the archive shows them. Numbers have 16 hexadecimal digits, and the names
  * sort in the order in which the rows apply:
  *
  * <pre>

@@ -223,7 +223,8 @@ public record ArchiveHeader(
                     in.readLong(),
                     in.readInt());
         }
-        long beginMillis = in.available() == 0 ? timeMillis : in.readLong(); // earlier releases did not write it
+        // The header ends before the generation in preview-2/stored-history.zip.
+        long beginMillis = in.available() == 0 ? timeMillis : in.readLong();
         int generation = in.available() == 0 ? 0 : in.readInt();
         return new ArchiveHeader(
                 kind,

@@ -115,7 +115,7 @@ public record ArchiveManifest(
         for (int left = in.readInt(); left > 0; left--) {
             gaps.add(new Gap(in.readLong(), in.readLong(), in.readLong()));
         }
-        if (in.available() == 0) { // manifests of earlier releases end here
+        if (in.available() == 0) { // only builds before preview 2 ended here
             return new ArchiveManifest(archivedTo, keptFrom, items, gaps);
         }
         List<Lost> lost = new ArrayList<>();
@@ -127,15 +127,15 @@ public record ArchiveManifest(
         for (int left = in.readInt(); left > 0; left--) {
             marks.add(new Mark(in.readLong(), in.readLong()));
         }
-        List<OtherHistory> others = new ArrayList<>();
-        for (int left = in.available() == 0 ? 0 : in.readInt(); left > 0; left--) { // earlier releases also ended here
+        List<OtherHistory> others = new ArrayList<>(); // missing in preview-2/stored-history.zip
+        for (int left = in.available() == 0 ? 0 : in.readInt(); left > 0; left--) {
             others.add(new OtherHistory(
                     UUID.fromString(in.readUTF()),
                     new End(in.readUTF(), in.readUTF(), in.readUTF()),
                     in.readLong(),
                     in.readBoolean()));
         }
-        String otherSite = in.available() == 0 ? "" : in.readUTF(); // and here
+        String otherSite = in.available() == 0 ? "" : in.readUTF(); // missing in preview-3/stored-history.zip
         return new ArchiveManifest(
                 archivedTo, keptFrom, items, gaps, lost, new ArchiveAge(age, marks), others, otherSite);
     }

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /**
  * Says that a new history begins with a state that is archived under an earlier lineage (D4). Its first log objects are
- * then useful at once, while that state is still being copied. A link is an empty object that earlier releases ignore:
+ * then useful at once, while that state is still being copied. A link is an empty object:
  *
  * <pre>
  * GROUP/link/LINEAGE.EPOCH.PARENT.INDEX

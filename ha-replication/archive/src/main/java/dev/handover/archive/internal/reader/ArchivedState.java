@@ -174,7 +174,7 @@ public final class ArchivedState {
         return failure instanceof RestoreFailedException || failure instanceof DamagedObjectException;
     }
 
-    /** Returns the beginning of this state that one history has alone, which is all that earlier releases can read. */
+    /** Returns the beginning of this state that one history has alone, without links. */
     public ArchivedState root() {
         return parent == null ? this : parent.root();
     }

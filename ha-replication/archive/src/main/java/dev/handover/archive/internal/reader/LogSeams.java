@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Finds the places at which an earlier release has continued an archived log with another one. In one log, epochs never
  * decrease. A restart raises the epoch by two for each second since the last one, and begins with a barrier. Without a
  * barrier, epochs grow only by the changes of the in-sync set between two commands. Not thread-safe.
+ *
+ * <p>Previews up to 6 could write such an archive. No stored sample has one; see {@code ArchiveVerificationTest}.
  */
 final class LogSeams {
     /** A restore refuses such a step of the epoch without a barrier. */

@@ -12,7 +12,7 @@ public interface UploadProgress {
 
     /**
      * Returns the last entry of this history with which a new instance would continue; 0 if none is known. It may take
-     * the beginning from an earlier history, which an operator's restore and earlier releases do not.
+     * the beginning from an earlier history, which an operator's restore does not.
      */
     long recoverableTo(UUID lineage);
 

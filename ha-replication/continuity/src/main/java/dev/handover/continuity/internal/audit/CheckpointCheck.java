@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the records of an export with the checkpoints in a log. The log may have checkpoints of several chains,
- * because a new chain begins when the configuration store is lost. Checkpoints of older releases do not name their
- * chain.
+ * because a new chain begins when the configuration store is lost. Checkpoints of preview 2 do not name their
+ * chain. Needed for preview-2/stored-history.zip.
  */
 public final class CheckpointCheck {
     private final List<HashedRecord> links;

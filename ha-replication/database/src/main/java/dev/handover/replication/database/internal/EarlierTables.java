@@ -9,6 +9,8 @@ import java.sql.SQLException;
  * Prevents a second cluster during an upgrade. With PostgreSQL and without auto-commit, an earlier release undid the
  * schema that the pool had set, and used the schema {@code public}. Its rows cannot be adopted, because they may just
  * as well be those of another installation.
+ *
+ * <p>Preview 4 did that. No stored sample has such tables; see {@code PostgresStoreIT}.
  */
 final class EarlierTables {
     private static final String EARLIER = "public." + StoreTable.NAME;

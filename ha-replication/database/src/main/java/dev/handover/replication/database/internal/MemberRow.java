@@ -12,7 +12,7 @@ import java.util.UUID;
  *
  * @param process distinguishes two processes that have the same node id
  * @param hasIncarnation whether {@code process} is the incarnation in the node's greetings. Such a node admits only
- *     peers that have a row
+ *     peers that have a row. Preview 4 stored rows without one; see {@code CopiedDatabaseTest}
  */
 record MemberRow(UUID process, boolean hasIncarnation, Member member) {
     private static final int HEADER_BYTES = 17;

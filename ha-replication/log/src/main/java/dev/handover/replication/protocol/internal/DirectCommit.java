@@ -12,7 +12,7 @@ import java.util.TreeMap;
  *
  * <p>The leader acknowledges too, but only while its own commit lacks nothing except the members' answers. Its {@link
  * LeaderAck} names the followers that wait, by one bit for each position in the in-sync set. The others send them a
- * copy of their acknowledgements. Followers of earlier releases ignore both messages, and the leader's commit follows
+ * copy of their acknowledgements. The leader's commit follows
  * in any case.
  */
 final class DirectCommit {

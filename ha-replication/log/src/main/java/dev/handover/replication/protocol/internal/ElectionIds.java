@@ -6,8 +6,8 @@ import java.util.UUID;
 
 /**
  * Records in the configuration of an election that no leader can serve without a store lease (E2). It uses ids that are
- * otherwise random, so the record is part of each compare-and-set, earlier releases can read it, and their proposals
- * erase it.
+ * otherwise random, so the record is part of each compare-and-set. Previews 1 to 7 stored elections without it. No
+ * stored sample has one; see {@code ElectionTest} and {@code ElectionsTest}.
  *
  * <pre>
  * log id   u32 random, u32 TAG, u64 random   this replica is in memory, and needs the lease whenever it leads

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * 1  the first format
  * 2  a barrier contains the reason of its epoch, so that the log keeps a forced recovery and its possible loss
  * 3  an operator has had entries skipped, which are listed beside the configuration. No group rises to it by itself
- * 4  level 2, and the commands and snapshot items of shared state that preview 3 cannot read. A group rises to it when
+ * 4  level 2, and the commands and snapshot items of shared state that level 3 cannot read. A group rises to it when
  *    a replica requests it
  * 5  level 4 with skipped entries
  * </pre>
@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A request for level 4 is a message that expires, so a refused call does not raise the level later. A blue-green
  * switch does not hold that level if both colours can read it, or a new version with a cache could never pass its bake
  * time. A snapshot records the level, so a restore continues at it even if the configuration store was lost.
+ *
+ * <p>The lower levels are needed for preview-1/stored-closed.zip.
  */
 public final class FeatureLevels {
     /** The first level. A replica that has not reported its level supports this one. */

@@ -97,7 +97,7 @@ final class JobTenure {
         }
     }
 
-    /** Returns {@link Long#MIN_VALUE} if a member has given no pledge, for example one of an earlier release. */
+    /** Returns {@link Long#MIN_VALUE} if a member has given no pledge, for example one without a patience. */
     long untilNanos() {
         long until = Math.min(limitNanos, quorum.storeLeaseEndNanos());
         for (ReplicaId member : quorum.members()) { // R6: also those of a proposal

@@ -104,7 +104,7 @@ public sealed interface Message {
      * what the sender can read (R20).
      *
      * <p>With {@link FeatureLevels#SHARED_STATE} or more, it also requests that level. The leader then sends it to the
-     * other replicas as a question, which earlier releases ignore.
+     * other replicas as a question.
      *
      * @param featureLevel highest entry format that the sender can read
      */
@@ -175,7 +175,7 @@ public sealed interface Message {
 
     /** Sent by a follower: asks up to which index it must have applied the log to answer a read that arrives now. */
     record ReadIndexRequest(long requestId) implements OfCore {
-        /** The three highest bits of a request that confirms. Earlier releases never reach such numbers. */
+        /** The three highest bits of a request that confirms. */
         private static final long CONFIRMING = 0b110L << 61;
 
         private static final long MARK = 0b111L << 61;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records which replicas could lead at once, as they report it themselves (R18, R23). One that has much to apply would
  * answer no request for a while, and one that is being stopped would soon be gone. A replica that reports nothing is
- * ready; this includes all replicas of older releases. Only the choice of members and of a transfer's target depends on
+ * ready. Only the choice of members and of a transfer's target depends on
  * this.
  */
 final class ReadinessReports {

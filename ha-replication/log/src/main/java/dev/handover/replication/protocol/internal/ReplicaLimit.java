@@ -21,7 +21,7 @@ public final class ReplicaLimit {
     /**
      * What a node has announced.
      *
-     * @param replicas its own limit; {@link #NONE} if it has none, like all nodes of older releases
+     * @param replicas its own limit; {@link #NONE} if it has none
      * @param zone empty if it is unknown
      * @param machine equal for containers on one machine, which may have different hosts
      * @param host empty if it is unknown

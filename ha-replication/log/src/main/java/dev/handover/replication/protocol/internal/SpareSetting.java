@@ -16,7 +16,7 @@ public final class SpareSetting {
     public enum Wish {
         /** Commits wait for all members. */
         NEVER,
-        /** Commits do not wait for the slowest member, unless an earlier release has created the group. */
+        /** Commits do not wait for the slowest member, unless preview 1 or 2 has created the group. */
         IN_NEW_GROUPS,
         /** Commits do not wait for the slowest member. */
         ALWAYS

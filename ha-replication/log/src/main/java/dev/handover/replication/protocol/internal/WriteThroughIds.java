@@ -6,7 +6,8 @@ import java.util.UUID;
 
 /**
  * Records in a configuration which leaders write through beside other members (L5). It uses ids that are otherwise
- * random, so the record is part of each compare-and-set, earlier releases can read it, and their proposals erase it.
+ * random, so the record is part of each compare-and-set. Ids without a tag are needed for
+ * preview-4/stored-database.zip.
  *
  * <pre>
  * log id   u32 random, u32 TAG, u64 random   this replica writes through whenever it leads

@@ -116,7 +116,7 @@ public record CommitQuestion(UUID id, GroupId group) {
     public static Answer ask(ConfigurationStore store, GroupId group, Duration timeout) throws IOException {
         Environment environment = Environment.ofHolder(store);
         String unanswered = "its leader did not answer within " + timeout.toMillis()
-                + " ms: it may run an older release, be cut off from the configuration store, or there is none";
+                + " ms: it may be cut off from the configuration store, or there is none";
         long end = environment.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
         try {
             if (!isRunning(store, group, timeout)) {

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * <pre>
  * format=1
  * at=2026-12-01T10:15:02Z when it was removed
- * epoch=57789004          first epoch of the next group of this name; earlier releases wrote none
+ * epoch=57789004          first epoch of the next group of this name; preview 3 wrote none. No stored sample has a note
  * for=restore             only if a backup is to take its place, and no empty group
  * </pre>
  */

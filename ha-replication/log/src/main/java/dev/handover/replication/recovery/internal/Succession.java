@@ -7,7 +7,7 @@ import java.util.UUID;
 /**
  * Ids that show which earlier ids they replace. {@code ha-admin recover} gives them to the lineages of groups and to
  * the store of voters, so that a node with an old directory recognises that its history was replaced. Stored formats
- * and earlier releases see ordinary UUIDs.
+ * see ordinary UUIDs. Ids without a predecessor are needed for preview-1/stored-closed.zip.
  *
  * <pre>
  * 64 bits  family: the first half of the id that is replaced

@@ -145,7 +145,7 @@ final class SnapshotHeader {
                 featureLevel,
                 nonce,
                 reason,
-                block.getLong()); // 0 in headers of older releases, because the rest of a block is zero
+                block.getLong()); // the rest of a block is zero if an early build wrote no lease
     }
 
     private static String string(ByteBuffer block, int length) {

@@ -163,7 +163,7 @@ final class ClusterGate {
         }
         synchronized (this) {
             Contact contact = contacts.get(peer);
-            if (contact != null && !contact.active) { // an older release may send nothing about its store
+            if (contact != null && !contact.active) { // it may have sent nothing about its store
                 contact.active = true;
                 reevaluate();
             }

@@ -41,7 +41,7 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * The folder of an archive that belongs to no group. Earlier releases ignore it. Blocks; any thread.
+ * The folder of an archive that belongs to no group. Blocks; any thread.
  *
  * <pre>
  * _cluster/records/CLUSTER/snapshot/NUMBER.0.TIME.ID   a {@link ClusterBackup}, stored like a snapshot

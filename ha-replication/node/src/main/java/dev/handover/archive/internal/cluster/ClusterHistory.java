@@ -60,7 +60,7 @@ public record ClusterHistory(
         return id.equals(other) || former.contains(other);
     }
 
-    /** Returns whether a history with these marks belongs to another cluster. Earlier releases have set none. */
+    /** Returns whether a history with these marks belongs to another cluster. Previews 2 to 7 set none. */
     public boolean disowns(Set<UUID> owners) {
         return !owners.isEmpty() && owners.stream().noneMatch(this::includes);
     }

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  *   kind 1: the state machine's bytes, which begin with the mark themselves
  *   kind 2: the state machine rejected the command; the reason in UTF-8
  * </pre>
+ *
+ * <p>Preview 1 stored all answers without a mark. Needed for preview-1/stored-closed.zip.
  */
 public final class MarkedAnswer {
     /** Longest reason in characters. */

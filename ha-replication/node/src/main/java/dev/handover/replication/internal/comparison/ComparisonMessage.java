@@ -18,8 +18,8 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message of the comparison. It travels as the answer to a command that does not exist, which earlier releases
- * ignore. Later releases may append fields.
+ * A message of the comparison. It travels as the answer to a command that does not exist, as in preview 12.
+ * Later releases may append fields.
  *
  * <pre>
  *  report  index -1 | process i64 | history i32 | age i64 | release text | declared text | accepted text | wanted i32

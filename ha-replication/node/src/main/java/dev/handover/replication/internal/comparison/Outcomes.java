@@ -122,7 +122,10 @@ public final class Outcomes {
         }
     }
 
-    /** A snapshot of an earlier release of Handover lacks the mark, so only a record shows that there is one. */
+    /**
+     * A snapshot that a follower of previews 1 to 10 has stored lacks its leader's mark, so only a record shows that
+     * there is one. No stored sample has that form.
+     */
     private void resume(OutcomeRecord record, long index) {
         termMark = record.release().mark();
         checkedIndex = Math.max(record.first() - 1, results.restoredIndex());

@@ -147,7 +147,7 @@ final class ElectionRestart implements Restarter {
                 : CompletableFuture.completedFuture(over));
     }
 
-    /** An earlier release notes its commits, and would refuse its own log later if that lacks one of them (R12). */
+    /** A node that keeps the election's log notes its commits, and would refuse a log that lacks one (R12). */
     private CompletableFuture<?> forgetCommitNote() {
         if (record == null) {
             return CompletableFuture.completedFuture(true);
@@ -166,7 +166,7 @@ final class ElectionRestart implements Restarter {
         }
         Configuration known = Objects.requireNonNull(replica.standing().configuration(), "configuration");
         UUID nonce = environment.randomUuid();
-        // Earlier releases refuse to connect across lineages if they have disks, and archive by lineage otherwise.
+        // Nodes that keep the log on disk refuse to connect across lineages, and others archive by lineage.
         Configuration next = new Configuration(
                 record != null ? known.lineage() : environment.randomUuid(),
                 RestartRules.firstEpoch(seen.group(), known.epoch(), FirstEpoch.floor(environment.now())),

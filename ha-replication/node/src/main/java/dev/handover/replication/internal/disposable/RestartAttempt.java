@@ -207,7 +207,7 @@ final class RestartAttempt implements Restarter {
 
     /**
      * Returns the state in the archive beside the table, if the table may lack something. The last instances may have
-     * had that archive in its place.
+     * had that archive in its place. No stored sample has that form; see {@code GuaranteesTest}.
      */
     private @Nullable ArchivedState further(
             State seen, Configuration known, @Nullable ArchivedState table, Begins begins) throws IOException {

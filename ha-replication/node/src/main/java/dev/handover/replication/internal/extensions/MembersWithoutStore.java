@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the members that have lost the store while this node has it (R31). Such a node is connected, but no longer
- * registered. It could not report that itself to nodes of an earlier release, nor know whether it is the only one.
+ * registered. It could not know whether it is the only one.
  */
 public final class MembersWithoutStore implements NodeExtension {
     /** Longer than a poll, because a new node can be a member before this one has read its row. */

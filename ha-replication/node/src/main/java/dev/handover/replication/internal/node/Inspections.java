@@ -37,8 +37,8 @@ final class Inspections {
     }
 
     /**
-     * Returns whether a tool asks for shared state. It sends a status request with an argument, which older releases
-     * answer with their status. The same request of a node is refused by {@code AdminRequests}.
+     * Returns whether a tool asks for shared state. It sends a status request with an argument. The same request of a
+     * node is refused by {@code AdminRequests}.
      */
     static boolean isFor(Envelope envelope, AdminRequest request) {
         return envelope.from().node().isTool()

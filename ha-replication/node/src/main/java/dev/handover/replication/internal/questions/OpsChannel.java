@@ -23,7 +23,7 @@ import java.util.function.Function;
 
 /**
  * Carries questions and answers between the operations pages of nodes, and from {@code ha-admin}. A question is a
- * status request about a reserved group, which earlier releases refuse. Any thread. Does not block.
+ * status request about a reserved group. Any thread. Does not block.
  */
 public final class OpsChannel {
     /** No node joins this group. */

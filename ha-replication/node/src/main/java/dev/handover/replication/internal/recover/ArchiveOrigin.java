@@ -35,7 +35,7 @@ record ArchiveOrigin(
                 .toList();
     }
 
-    /** Returns false for a history that only an earlier release has archived. */
+    /** Returns false for a history of previews 2 to 7. Needed for preview-7/stored-operations.zip. */
     boolean isMarked(RestoreHistory archived) {
         return history != null && owners.containsKey(archived.lineage());
     }

@@ -80,7 +80,7 @@ final class RecordRecovery {
         while (epoch.find()) {
             first = Math.max(first, Long.parseLong(epoch.group(1)));
         }
-        if (first == 0) { // earlier releases noted none
+        if (first == 0) { // preview 3 noted none
             return sources.answer(GroupRemoval.wasCarriedOut(sources.store, group));
         }
         long next = first;

@@ -24,7 +24,7 @@ public record Build(String fingerprint, String release) {
     /** The build of a replica that checks no commands. */
     public static final Build NONE = new Build("", "");
 
-    /** Lists the fingerprints of a node's replicas. Earlier releases of Handover lack it, and answer no question. */
+    /** Lists the fingerprints of a node's replicas. */
     static final String ATTRIBUTE = "handover.builds";
 
     // The limits of attributes. What does not fit is learned from the replica's greeting.

@@ -16,8 +16,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message about the check of commands. It travels as a chunk of a snapshot with a fixed id, which earlier releases
- * ignore. Later releases may append fields and add kinds; both are ignored.
+ * A message about the check of commands. It travels as a chunk of a snapshot with a fixed id, as in preview 12.
+ * Later releases may append fields and add kinds; both are ignored.
  *
  * <pre>
  *  question  1 u8 | id i64 | count u16 | (length i32 | command)*

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 
 /**
  * The limit for the size of the in-sync set, as nodes announce it. A node that has a limit announces it as an
- * attribute, which also shows that the node can stand by. Older releases announce none.
+ * attribute, which also shows that the node can stand by.
  */
 public final class ReplicaLimits {
     private static final String ATTRIBUTE = "handover.replicas";

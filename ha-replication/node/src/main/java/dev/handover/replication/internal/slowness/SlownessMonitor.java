@@ -84,7 +84,7 @@ public final class SlownessMonitor implements NodeLoop.Observer {
 
     private static final Logger LOG = Loggers.of("dev.handover.replication");
 
-    /** Group in the envelopes of reports. Older releases drop messages for a group that they have not joined. */
+    /** Group in the envelopes of reports. */
     private static final GroupId NO_GROUP = GroupId.of("dev.handover.timings");
 
     private static final UUID NO_LOG = new UUID(0, 0);

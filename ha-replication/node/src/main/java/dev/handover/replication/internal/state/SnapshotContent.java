@@ -29,7 +29,7 @@ import java.util.function.LongConsumer;
  */
 public final class SnapshotContent {
     private static final int FORMAT = 1;
-    /** Earlier releases refuse it, because they would lose the outbox. */
+    /** The format of a snapshot with an outbox. */
     private static final int WITH_OUTBOX = 2;
 
     private static final int CHUNK = 64 << 10;

@@ -180,7 +180,7 @@ public final class RowWriter {
         }
     }
 
-    /** A link to an earlier history does not count, because a successor of an earlier release would not follow it. */
+    /** A link to an earlier history does not count, because a restore does not follow it. */
     private long restorableTo(Rows present) {
         return archive == null
                 ? 0
