@@ -2,8 +2,6 @@ package parts;
 
 import dev.handover.archive.s3.internal.S3StoreProvider;
 import dev.handover.election.LeaderElection;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
-import dev.handover.election.zookeeper.internal.EnsembleMember;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.guard.Guard;
 import dev.handover.guard.GuardMetrics;

@@ -1,9 +1,9 @@
 package dev.handover.guard;
 
 import dev.handover.guard.ServiceStatus.State;
+import dev.handover.guard.internal.BreakerState;
 import dev.handover.internal.Timers;
 import dev.handover.logging.internal.Loggers;
-import dev.handover.guard.internal.BreakerState;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -41,23 +41,6 @@ public record HashedRecord(String line, long number, long oldest, String previou
     public record Signed(byte[] content, byte[] signature) {}
 
     /**
-     * Returns the record that follows the one with this number and hash. It does not contain the id of its chain.
-     *
-     * @param content fields of the record
-     * @param key signs it; null for none
-     * @deprecated use {@link RecordChain#with}
-     */
-    @Deprecated
-    public static HashedRecord after(
-            long number,
-            String hash,
-            long oldest,
-            Map<String, @Nullable Object> content,
-            @Nullable EvidenceSigner key) {
-        return after(new Checkpoint(number, hash), oldest, content, key);
-    }
-
-    /**
      * Returns the record that follows a checkpoint.
      *
      * @param content fields of the record

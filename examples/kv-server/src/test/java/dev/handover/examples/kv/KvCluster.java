@@ -3,7 +3,6 @@ package dev.handover.examples.kv;
 import dev.handover.Await;
 import dev.handover.FreePort;
 import dev.handover.ProjectFiles;
-import dev.handover.election.zookeeper.internal.DevelopmentZooKeeper;
 import dev.handover.harness.Child;
 import dev.handover.harness.ZooKeeperProcess;
 import java.io.File;

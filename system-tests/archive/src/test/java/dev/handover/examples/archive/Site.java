@@ -1,7 +1,6 @@
 package dev.handover.examples.archive;
 
 import dev.handover.ProjectFiles;
-import dev.handover.election.zookeeper.internal.DevelopmentZooKeeper;
 import dev.handover.examples.kv.KvCluster;
 import dev.handover.harness.Child;
 import dev.handover.harness.Network;

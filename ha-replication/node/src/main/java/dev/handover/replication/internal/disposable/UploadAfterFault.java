@@ -4,7 +4,7 @@ import dev.handover.Configuration;
 import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.extensions.ArchiveExtension;
 import dev.handover.replication.internal.replica.Replica;
-import dev.handover.replication.protocol.Effect.Faulted.Cause;
+import dev.handover.replication.protocol.internal.Effect.Faulted.Cause;
 import dev.handover.replication.register.internal.RestartRules;
 import java.time.Duration;
 import java.util.concurrent.Executor;
