@@ -41,31 +41,4 @@ public record ArchiveStatus(
         @Nullable Duration age,
         String shared,
         Duration interval,
-        boolean fromBeginning) {
-
-    /** Creates the status of an archive that no other cluster uses. */
-    public ArchiveStatus(
-            GroupId group,
-            boolean uploads,
-            long archivedIndex,
-            @Nullable Long behind,
-            @Nullable Instant restorableSince,
-            @Nullable Instant completeUntil,
-            int damaged,
-            String problem,
-            @Nullable Duration age) {
-        this(
-                group,
-                uploads,
-                archivedIndex,
-                behind,
-                restorableSince,
-                completeUntil,
-                damaged,
-                problem,
-                age,
-                "",
-                Duration.ofSeconds(1),
-                false);
-    }
-}
+        boolean fromBeginning) {}

@@ -51,38 +51,4 @@ public record GroupStatus(
         long clockDifferenceMillis,
         @Nullable String stalled,
         long termEpoch,
-        @Nullable String leaderless) {
-
-    /** Creates a status without a clock difference, of a replica that is not stalled. */
-    public GroupStatus(
-            ReplicaId self,
-            Role role,
-            long epoch,
-            @Nullable NodeId leader,
-            @Nullable Configuration configuration,
-            long lastIndex,
-            long commitIndex,
-            long appliedIndex,
-            @Nullable Redundancy redundancy,
-            List<FollowerStatus> followers,
-            SnapshotStatus snapshots,
-            @Nullable String fault) {
-        this(
-                self,
-                role,
-                epoch,
-                leader,
-                configuration,
-                lastIndex,
-                commitIndex,
-                appliedIndex,
-                redundancy,
-                followers,
-                snapshots,
-                fault,
-                0,
-                null,
-                role.leads() ? epoch : 0,
-                null);
-    }
-}
+        @Nullable String leaderless) {}

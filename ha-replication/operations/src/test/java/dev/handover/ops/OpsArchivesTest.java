@@ -23,7 +23,10 @@ class OpsArchivesTest {
                         Instant.now().minus(age),
                         damaged,
                         problem,
-                        age),
+                        age,
+                        "",
+                        Duration.ofSeconds(1),
+                        false),
                 Instant.now());
     }
 
@@ -48,7 +51,18 @@ class OpsArchivesTest {
     @Test
     void shouldNotSayThatNothingCanBeRestoredWhenTheStoreHasNotAnswered() {
         ArchiveStatus unknown = new ArchiveStatus(
-                GroupId.of("orders"), false, 0, null, null, null, 0, "connection refused", Duration.ofMinutes(1));
+                GroupId.of("orders"),
+                false,
+                0,
+                null,
+                null,
+                null,
+                0,
+                "connection refused",
+                Duration.ofMinutes(1),
+                "",
+                Duration.ofSeconds(1),
+                false);
         assertThat(OpsArchives.item(unknown, Instant.now()).state())
                 .isEqualTo("not known whether it is restorable: connection refused");
     }

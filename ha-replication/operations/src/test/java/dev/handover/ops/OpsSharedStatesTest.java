@@ -52,7 +52,7 @@ class OpsSharedStatesTest {
                         2,
                         List.of(
                                 new LimitStatus("api", 100, Duration.ofMinutes(1), 1_000_000),
-                                new LimitStatus("payments", 100, Duration.ofMillis(500)))),
+                                new LimitStatus("payments", 100, Duration.ofMillis(500), 0))),
                 NOW);
 
         assertThat(items)

@@ -65,12 +65,7 @@ public record SharedStatus(
      * @param permits how many calls all instances may make together in each {@code per}
      * @param keys number of keys that lack permits; 0 for a limit without keys
      */
-    public record LimitStatus(String name, long permits, Duration per, int keys) {
-        /** Creates the status of a limit without keys. */
-        public LimitStatus(String name, long permits, Duration per) {
-            this(name, permits, per, 0);
-        }
-    }
+    public record LimitStatus(String name, long permits, Duration per, int keys) {}
 
     /**
      * Looks at no more than {@code visits} names of each kind.
@@ -109,7 +104,7 @@ public record SharedStatus(
         List<LimitStatus> plain = first(
                 limits.all(),
                 visits,
-                (name, limit) -> new LimitStatus(name, limit.permits(), Duration.ofNanos(limit.perNanos())));
+                (name, limit) -> new LimitStatus(name, limit.permits(), Duration.ofNanos(limit.perNanos()), 0));
         List<LimitStatus> keyed = first(
                 limits.keyed().all(),
                 visits,

@@ -111,9 +111,9 @@ class KeyedLimitTest {
         assertThat(limits).noneMatch(SharedLimit::tryAcquire);
         assertThat(state.status().limits())
                 .containsExactly(
-                        new LimitStatus("a", 1, DAY),
+                        new LimitStatus("a", 1, DAY, 0),
                         new LimitStatus("a", 1, DAY, 10),
-                        new LimitStatus("ab", 1, DAY),
+                        new LimitStatus("ab", 1, DAY, 0),
                         new LimitStatus("ab", 1, DAY, 1));
         assertThat(state.status().totalLimits()).isEqualTo(4);
         assertThat(state.status().bytes()).isLessThan(3000);

@@ -89,7 +89,7 @@ class LimitTest {
             Await.until("node-2 knows", () -> state.status().totalLimits() == 1);
             assertThat(two.tryAcquire()).isFalse();
             assertThat(state.status().limits())
-                    .containsExactly(new SharedStatus.LimitStatus("payments", 1, Duration.ofHours(1)));
+                    .containsExactly(new SharedStatus.LimitStatus("payments", 1, Duration.ofHours(1), 0));
         }
     }
 

@@ -36,7 +36,6 @@ import dev.handover.spring.internal.properties.HandoverProperties;
 import dev.handover.spring.internal.properties.InvalidPropertyException;
 import dev.handover.spring.internal.properties.LenientBindHandler;
 import dev.handover.spring.internal.properties.NodePropertyMapper;
-import dev.handover.spring.internal.properties.PropertiesBeanName;
 import dev.handover.spring.internal.properties.PropertyNames;
 import dev.handover.spring.internal.properties.StoreSetting;
 import dev.handover.spring.internal.properties.VoterSetting;
@@ -119,7 +118,7 @@ import org.springframework.core.type.AnnotationMetadata;
 @ConditionalOnSetting(value = "handover.enabled", whenNotSet = true)
 @Conditional(HandoverAutoConfiguration.OnCoordination.class)
 @EnableConfigurationProperties(HandoverProperties.class)
-@Import({PropertiesBeanName.class, HandoverAutoConfiguration.WithZooKeeper.class})
+@Import(HandoverAutoConfiguration.WithZooKeeper.class)
 @RegisterReflection( // a placeholder in a group's name defers the bean's definition until the application starts
         classes = ManagedLog.class,
         memberCategories = {MemberCategory.INVOKE_DECLARED_CONSTRUCTORS, MemberCategory.INVOKE_DECLARED_METHODS})

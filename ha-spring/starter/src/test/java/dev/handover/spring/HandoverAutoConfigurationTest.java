@@ -33,15 +33,6 @@ class HandoverAutoConfigurationTest {
     }
 
     @Test
-    void shouldNameNoBeanAfterAnInternalPackage() {
-        complete().run(context -> {
-            assertThat(context.getBeanNamesForType(HandoverProperties.class))
-                    .containsExactly("handover-dev.handover.spring.HandoverProperties");
-            assertThat(context.getBeanDefinitionNames()).noneMatch(name -> name.contains("handover.spring.internal"));
-        });
-    }
-
-    @Test
     void shouldBeFoundBySpringBoot() {
         assertThat(ImportCandidates.load(AutoConfiguration.class, getClass().getClassLoader()))
                 .contains(HandoverAutoConfiguration.class.getName());

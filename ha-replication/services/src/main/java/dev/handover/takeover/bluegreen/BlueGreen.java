@@ -147,7 +147,11 @@ public final class BlueGreen implements AutoCloseable {
                 null,
                 "",
                 Set.of(),
-                List.of());
+                List.of(),
+                null,
+                "",
+                "",
+                SwitchStatus.WayBack.UNKNOWN);
         unknown = status;
     }
 

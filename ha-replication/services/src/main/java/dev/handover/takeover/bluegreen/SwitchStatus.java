@@ -54,35 +54,6 @@ public record SwitchStatus(
         }
     }
 
-    /** Creates a status in which the live colour is wanted, and the way back is closed. */
-    public SwitchStatus(
-            String colour,
-            String version,
-            @Nullable String live,
-            long generation,
-            @Nullable SwitchStep step,
-            @Nullable String from,
-            @Nullable String to,
-            String reason,
-            Set<SwitchStep> approvals,
-            List<HistoryLine> history) {
-        this(
-                colour,
-                version,
-                live,
-                generation,
-                step,
-                from,
-                to,
-                reason,
-                approvals,
-                history,
-                live,
-                "",
-                "",
-                WayBack.UNKNOWN);
-    }
-
     /** Returns whether this instance has the live colour, as far as it knows. */
     public boolean isLive() {
         return colour.equals(live);

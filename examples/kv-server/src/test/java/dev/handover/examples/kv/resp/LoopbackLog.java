@@ -152,6 +152,10 @@ final class LoopbackLog implements ReplicatedLog {
                 Redundancy.of(configuration, List.of()),
                 List.of(),
                 SnapshotStatus.NONE,
+                null,
+                0,
+                null,
+                7,
                 null);
     }
 

@@ -474,7 +474,19 @@ public final class GroupArchiver implements UploadProgress {
     public ArchiveStatus status() {
         Configuration configuration = source.configuration();
         if (configuration != null && configuration.followsOtherSite()) { // the other site archives, so nothing is late
-            return new ArchiveStatus(source.group(), false, history.restorableTo(), null, null, null, 0, "", null);
+            return new ArchiveStatus(
+                    source.group(),
+                    false,
+                    history.restorableTo(),
+                    null,
+                    null,
+                    null,
+                    0,
+                    "",
+                    null,
+                    "",
+                    Duration.ofSeconds(1),
+                    false);
         }
         Instant now = environment.now();
         long nanos = environment.nanoTime();

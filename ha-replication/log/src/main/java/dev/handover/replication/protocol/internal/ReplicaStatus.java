@@ -151,12 +151,6 @@ public final class ReplicaStatus {
         return configuration != null && configuration.inSync().equals(List.of(state.self));
     }
 
-    /** Returns whether another replica could take the place of this leader now (R18). */
-    public boolean hasHeir() {
-        LeaderRole leading = roles.leading();
-        return leading != null && !leading.transferTargets().all().isEmpty();
-    }
-
     /**
      * Returns whether this replica, which is being stopped, transfers the leadership or may still do so. This is the
      * case while it leads and another replica could lead now or soon, and while the new leader does not serve yet. It

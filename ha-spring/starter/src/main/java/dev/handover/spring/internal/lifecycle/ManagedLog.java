@@ -326,6 +326,10 @@ public final class ManagedLog implements ReplicatedLog {
                         null,
                         List.of(),
                         SnapshotStatus.NONE,
+                        null,
+                        0,
+                        null,
+                        0,
                         null);
     }
 
