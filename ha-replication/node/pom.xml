@@ -71,11 +71,6 @@
   <build>
     <!-- The tests use the test kit, which depends on this module. Maven allows no such cycle, so the kit's sources are
          compiled with the tests, and left out of the test-jar. -->
-    <testResources>
-      <testResource>
-        <directory>../testkit/src/main/resources</directory>
-      </testResource>
-    </testResources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -102,7 +97,6 @@
             </goals>
             <configuration>
               <excludes>
-                <exclude>META-INF/services/**</exclude>
                 <exclude>%regex[dev.handover.testkit.(?!SimulatedClusters|internal.database).*]</exclude>
               </excludes>
             </configuration>

@@ -79,34 +79,6 @@ public record Configuration(
         }
     }
 
-    /** Creates a configuration whose commits wait for all in-sync replicas. */
-    public Configuration(
-            UUID lineage,
-            long epoch,
-            ReplicaId leader,
-            List<ReplicaId> inSync,
-            int minInSync,
-            int featureLevel,
-            UUID nonce,
-            String reason,
-            long leaseNanos,
-            List<NodeId> removed) {
-        this(lineage, epoch, leader, inSync, minInSync, featureLevel, nonce, reason, leaseNanos, removed, 0);
-    }
-
-    /** Creates a configuration without leases and without removed nodes. */
-    public Configuration(
-            UUID lineage,
-            long epoch,
-            ReplicaId leader,
-            List<ReplicaId> inSync,
-            int minInSync,
-            int featureLevel,
-            UUID nonce,
-            String reason) {
-        this(lineage, epoch, leader, inSync, minInSync, featureLevel, nonce, reason, 0, List.of());
-    }
-
     /** Returns this configuration with these removed nodes. */
     public Configuration withRemoved(List<NodeId> nodes) {
         return new Configuration(
@@ -132,20 +104,6 @@ public record Configuration(
      */
     public boolean isOperatorsDecision() {
         return isForcedRecovery() || reason.startsWith(SKIPPED_ENTRY);
-    }
-
-    /** Creates a configuration with leases and without removed nodes. */
-    public Configuration(
-            UUID lineage,
-            long epoch,
-            ReplicaId leader,
-            List<ReplicaId> inSync,
-            int minInSync,
-            int featureLevel,
-            UUID nonce,
-            String reason,
-            long leaseNanos) {
-        this(lineage, epoch, leader, inSync, minInSync, featureLevel, nonce, reason, leaseNanos, List.of());
     }
 
     /** Returns this configuration with another lease duration. */

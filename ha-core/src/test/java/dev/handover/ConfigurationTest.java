@@ -16,7 +16,8 @@ class ConfigurationTest {
         List<ReplicaId> inSync = IntStream.range(0, members)
                 .mapToObj(i -> new ReplicaId(NodeId.of("n" + i), new UUID(1, i)))
                 .toList();
-        return new Configuration(new UUID(7, 7), 1, inSync.get(0), inSync, minInSync, 1, new UUID(8, 8), "test");
+        return new Configuration(
+                new UUID(7, 7), 1, inSync.get(0), inSync, minInSync, 1, new UUID(8, 8), "test", 0, List.of(), 0);
     }
 
     @ParameterizedTest(name = "{2} of {0} with minInSync {1}")

@@ -115,6 +115,7 @@ class ValuesTest {
     }
 
     private static Configuration configuration(long epoch, ReplicaId leader, int minInSync, ReplicaId... inSync) {
-        return new Configuration(new UUID(7, 7), epoch, leader, List.of(inSync), minInSync, 1, new UUID(8, 8), "test");
+        return new Configuration(
+                new UUID(7, 7), epoch, leader, List.of(inSync), minInSync, 1, new UUID(8, 8), "test", 0, List.of(), 0);
     }
 }

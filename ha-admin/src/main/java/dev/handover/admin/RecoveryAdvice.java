@@ -6,7 +6,7 @@ import dev.handover.GroupId;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Profile;
 import dev.handover.coordination.ConfigurationStore;
-import dev.handover.replication.recovery.internal.FirstEpoch;
+import dev.handover.replication.recovery.FirstEpoch;
 import java.io.IOException;
 
 /** What the commands that begin a new history of a group tell the operator before and after the change. */

@@ -9,8 +9,8 @@ import dev.handover.ReplicaId;
 import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import dev.handover.replication.protocol.internal.LogEntry;
 import dev.handover.replication.protocol.internal.SnapshotPosition;
 import dev.handover.replication.storage.StorageOptions;
@@ -159,8 +159,8 @@ class AdminTest {
         log(copies.resolve("shorter"), "payments", "e", 1, 5);
         log(copies.resolve("another"), "orders", "e", 1, 5);
         String servers = zooKeeper.connectString();
-        Configuration without =
-                new Configuration(LINEAGE, 9, lost, List.of(lost), 1, 1, new UUID(3, 3), "removed [" + longer + "]");
+        Configuration without = new Configuration(
+                LINEAGE, 9, lost, List.of(lost), 1, 1, new UUID(3, 3), "removed [" + longer + "]", 0, List.of(), 0);
         GroupId group = GroupId.of("payments");
         try (ConfigurationStore store = ZooKeeperConfigurationStore.connect(servers)) {
             store.compareAndSet(group, ConfigurationStore.NOT_EXISTING, without).get(10, TimeUnit.SECONDS);
@@ -180,7 +180,17 @@ class AdminTest {
         assertThat(run("", with(recover, copies.resolve("none").toString()))).isEqualTo(Admin.FAILED);
         assertThat(err).contains("none is no directory");
         Configuration withLater = new Configuration(
-                LINEAGE, 10, lost, List.of(lost, later), 1, 1, new UUID(4, 4), "added [" + later + "]");
+                LINEAGE,
+                10,
+                lost,
+                List.of(lost, later),
+                1,
+                1,
+                new UUID(4, 4),
+                "added [" + later + "]",
+                0,
+                List.of(),
+                0);
         try (ConfigurationStore store = ZooKeeperConfigurationStore.connect(servers)) {
             store.compareAndSet(group, 0, withLater).get(10, TimeUnit.SECONDS);
             assertThat(run("", with(recover, copies.resolve("later").toString())))
@@ -257,7 +267,8 @@ class AdminTest {
         String reason = "said \"no\"\\\nleader: b\r\t\u001b[31mred\u202e \u00fc \ud83d\ude00";
         String servers = zooKeeper.connectString();
         try (ConfigurationStore store = ZooKeeperConfigurationStore.connect(servers)) {
-            Configuration stored = new Configuration(LINEAGE, 9, lost, List.of(lost), 1, 1, new UUID(3, 3), reason);
+            Configuration stored =
+                    new Configuration(LINEAGE, 9, lost, List.of(lost), 1, 1, new UUID(3, 3), reason, 0, List.of(), 0);
             store.compareAndSet(group, ConfigurationStore.NOT_EXISTING, stored).get(10, TimeUnit.SECONDS);
             assertThat(store.read(group).get(10, TimeUnit.SECONDS).orElseThrow().configuration())
                     .as("ZooKeeper keeps it")
@@ -347,8 +358,8 @@ class AdminTest {
         assertThat(run("orders\n", "force-recover", directory.toString(), "--zookeeper", servers))
                 .isEqualTo(Admin.REFUSED);
         assertThat(err).contains("--store-was-lost");
-        Configuration before =
-                new Configuration(LINEAGE, 9, lost, List.of(lost), 1, 1, new UUID(3, 3), "removed [" + copy + "]");
+        Configuration before = new Configuration(
+                LINEAGE, 9, lost, List.of(lost), 1, 1, new UUID(3, 3), "removed [" + copy + "]", 0, List.of(), 0);
         try (ConfigurationStore store = ZooKeeperConfigurationStore.connect(servers)) {
             store.compareAndSet(group, ConfigurationStore.NOT_EXISTING, before).get(10, TimeUnit.SECONDS);
         }
@@ -389,8 +400,8 @@ class AdminTest {
         String[] forget = {"group", "forget", "forgotten", "--zookeeper", servers};
         try (ConfigurationStore store = ZooKeeperConfigurationStore.connect(servers)) {
             store.recordBoot(group, lost, 1).get(10, TimeUnit.SECONDS);
-            Configuration stored =
-                    new Configuration(LINEAGE, 9, lost, List.of(lost), 1, 1, new UUID(3, 3), "new group");
+            Configuration stored = new Configuration(
+                    LINEAGE, 9, lost, List.of(lost), 1, 1, new UUID(3, 3), "new group", 0, List.of(), 0);
             store.compareAndSet(group, ConfigurationStore.NOT_EXISTING, stored).get(10, TimeUnit.SECONDS);
             store.membership()
                     .announce(new Member(a, "127.0.0.1", 7101, 1, 1, Map.of(group, lost.logId()), Map.of()))

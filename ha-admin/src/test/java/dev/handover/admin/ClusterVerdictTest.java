@@ -32,7 +32,11 @@ class ClusterVerdictTest {
                 .map(replica -> new ReplicaId(replica.member().node(), LOG))
                 .toList();
         ClusterVerdict cluster = new ClusterVerdict();
-        cluster.add(GROUP, new Configuration(LOG, 7, inSync.get(0), inSync, 1, 1, LOG, ""), List.of(replicas), missing);
+        cluster.add(
+                GROUP,
+                new Configuration(LOG, 7, inSync.get(0), inSync, 1, 1, LOG, "", 0, List.of(), 0),
+                List.of(replicas),
+                missing);
         try (ConfigurationStore store = new InMemoryConfigurationStore().connect()) {
             return cluster.form(store, Stream.of(replicas).map(Status::member).toList(), ServiceState.NONE);
         }

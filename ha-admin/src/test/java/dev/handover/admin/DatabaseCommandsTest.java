@@ -135,7 +135,11 @@ class DatabaseCommandsTest {
         assertThat(second.status(GROUP).orElseThrow().leader()).isEqualTo(second.id());
         assertThat(second.records().names().join()).noneMatch(name -> name.contains("secret"));
         try (AdminClient without = new AdminClient(
-                NettyTransport.listen("127.0.0.1", 0), "orders", Map.of(second.id(), second.address()), Await.LIMIT)) {
+                NettyTransport.listen("127.0.0.1", 0),
+                "orders",
+                Map.of(second.id(), second.address()),
+                Await.LIMIT,
+                null)) {
             assertThatThrownBy(() -> without.ask(second.id(), GROUP, AdminVerb.STATUS, ""))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("prove the secret");

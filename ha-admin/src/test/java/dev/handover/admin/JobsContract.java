@@ -215,7 +215,8 @@ abstract class JobsContract {
                 NettyTransport.listen("127.0.0.1", 0),
                 "shop",
                 Map.of(node.id(), node.address()),
-                Duration.ofSeconds(10))) {
+                Duration.ofSeconds(10),
+                null)) {
             assertThatThrownBy(() -> stranger.ask(node.id(), GroupId.of("tick"), AdminVerb.STATUS, ""))
                     .hasMessageContaining("secret");
         }

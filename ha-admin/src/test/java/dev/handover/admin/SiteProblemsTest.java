@@ -21,7 +21,7 @@ class SiteProblemsTest {
 
     private static Configuration configuration(NodeId leader, long epoch) {
         ReplicaId replica = new ReplicaId(leader, ID);
-        return new Configuration(ID, epoch, replica, List.of(replica), 1, 1, ID, "test");
+        return new Configuration(ID, epoch, replica, List.of(replica), 1, 1, ID, "test", 0, List.of(), 0);
     }
 
     private static Status status(String node, Map<String, String> fields) {

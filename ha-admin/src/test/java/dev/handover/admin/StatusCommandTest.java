@@ -155,7 +155,10 @@ class StatusCommandTest {
                                         old.minInSync(),
                                         old.featureLevel(),
                                         UUID.randomUUID(),
-                                        "restored"))
+                                        "restored",
+                                        0,
+                                        List.of(),
+                                        0))
                         .get(20, TimeUnit.SECONDS);
                 Ran behind = status("--group", "g", "--json");
                 assertThat(problems(behind)).anySatisfy(problem -> assertThat(problem)
@@ -169,8 +172,8 @@ class StatusCommandTest {
     @Test
     void shouldRepeatWhyALeaderCanCommitNothing() {
         ReplicaId leader = new ReplicaId(NodeId.of("a"), UUID.randomUUID());
-        Configuration stored =
-                new Configuration(UUID.randomUUID(), 7, leader, List.of(leader), 1, 1, UUID.randomUUID(), "first");
+        Configuration stored = new Configuration(
+                UUID.randomUUID(), 7, leader, List.of(leader), 1, 1, UUID.randomUUID(), "first", 0, List.of(), 0);
         Member member = new Member(leader.node(), "127.0.0.1", 1, 1, 1, Map.of(GROUP, leader.logId()), Map.of());
         Map<String, String> fields = Map.of("role", "LEADER", "epoch", "7", "stalled", "until ZooKeeper answers");
         assertThat(StatusCommand.problems(

@@ -1,7 +1,7 @@
 package dev.handover.admin;
 
 import dev.handover.coordination.ConfigurationStore;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import java.nio.file.Path;
 
 /** A ZooKeeper server, or its substitute in a simulated test. */

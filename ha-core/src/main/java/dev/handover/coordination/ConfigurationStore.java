@@ -19,6 +19,8 @@ import java.util.function.Consumer;
  * consensus is reached. All methods are asynchronous and may be called from any thread. Futures complete, and listeners
  * are called, on the store's own threads, and must not block them. Every future completes within the store's operation
  * time-out. A future that fails has changed nothing that a read could not find out.
+ *
+ * <p>A store must keep every component of a configuration. Without {@code spare}, a failover can lose writes.
  */
 public interface ConfigurationStore extends AutoCloseable {
     /** A boot counter above all others, for an identity that was refused and stays refused; see {@link #recordBoot}. */

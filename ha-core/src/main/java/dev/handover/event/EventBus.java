@@ -51,11 +51,6 @@ public final class EventBus implements AutoCloseable {
 
     private int checks;
 
-    /** Creates a bus and starts its thread. */
-    public EventBus(String name) {
-        this(name, Environment.SYSTEM);
-    }
-
     /**
      * Creates a bus with a thread of this environment. Not for applications.
      *

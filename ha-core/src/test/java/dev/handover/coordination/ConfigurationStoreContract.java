@@ -46,7 +46,8 @@ public abstract class ConfigurationStoreContract {
     protected abstract Client connect() throws Exception;
 
     private static Configuration configuration(long epoch, ReplicaId leader) {
-        return new Configuration(LINEAGE, epoch, leader, List.of(A, B), 1, 1, UUID.randomUUID(), "test " + epoch);
+        return new Configuration(
+                LINEAGE, epoch, leader, List.of(A, B), 1, 1, UUID.randomUUID(), "test " + epoch, 0, List.of(), 0);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Registration;
+import dev.handover.internal.Environment;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,7 +23,7 @@ class EventBusTest {
     @Test
     void shouldDeliverInOrderAndEverythingBeforeItCloses() {
         List<String> seen = Collections.synchronizedList(new ArrayList<>());
-        try (EventBus bus = new EventBus("test")) {
+        try (EventBus bus = new EventBus("test", Environment.SYSTEM)) {
             bus.subscribe(event -> seen.add(((HaEvent.ReplicaFaulted) event).reason()));
             for (int i = 0; i < 1000; i++) {
                 bus.publish(event("e" + i));
@@ -35,7 +36,7 @@ class EventBusTest {
     void shouldGoOnWhenAListenerThrowsAndForgetTheOneThatUnsubscribed() throws InterruptedException {
         List<HaEvent> seen = Collections.synchronizedList(new ArrayList<>());
         CountDownLatch both = new CountDownLatch(2);
-        try (EventBus bus = new EventBus("test")) {
+        try (EventBus bus = new EventBus("test", Environment.SYSTEM)) {
             bus.subscribe(event -> {
                 both.countDown();
                 throw new IllegalStateException("listener of this test fails on purpose");
@@ -54,7 +55,7 @@ class EventBusTest {
     void shouldTellInTheContextOfWhoeverAskedAndSurviveOneThatIsNotKnown() {
         ThreadLocal<String> context = ThreadLocal.withInitial(() -> "nobody's");
         List<String> seen = Collections.synchronizedList(new ArrayList<>());
-        try (EventBus bus = new EventBus("test")) {
+        try (EventBus bus = new EventBus("test", Environment.SYSTEM)) {
             bus.subscribe(event -> seen.add(context.get() + " " + ((HaEvent.ReplicaFaulted) event).reason()));
             Registration registration = bus.callers(() -> {
                 String captured = context.get();
@@ -105,8 +106,8 @@ class EventBusTest {
                 };
             }
         };
-        try (EventBus here = new EventBus("here");
-                EventBus there = new EventBus("there")) {
+        try (EventBus here = new EventBus("here", Environment.SYSTEM);
+                EventBus there = new EventBus("there", Environment.SYSTEM)) {
             here.callers(callers);
             there.callers(callers);
             there.callers(() -> EventBus.NOBODY);
@@ -123,7 +124,7 @@ class EventBusTest {
     void shouldDropAndCountInsteadOfGrowingWhenListenersAreStuck() throws InterruptedException {
         CountDownLatch release = new CountDownLatch(1);
         CountDownLatch stuck = new CountDownLatch(1);
-        EventBus bus = new EventBus("test");
+        EventBus bus = new EventBus("test", Environment.SYSTEM);
         bus.subscribe(event -> {
             stuck.countDown();
             try {

@@ -139,12 +139,16 @@ class LeaderTaskRunnerTest {
         AtomicBoolean valid = new AtomicBoolean(true);
         AtomicInteger refusals = new AtomicInteger();
         LinkedBlockingQueue<String> course = new LinkedBlockingQueue<>();
-        try (LeaderTaskRunner runner = new LeaderTaskRunner("r", source, leading -> {
-            course.add("begins");
-            while (leading.isValid()) {
-                Thread.sleep(1);
-            }
-        })) {
+        try (LeaderTaskRunner runner = new LeaderTaskRunner(
+                "r",
+                source,
+                leading -> {
+                    course.add("begins");
+                    while (leading.isValid()) {
+                        Thread.sleep(1);
+                    }
+                },
+                LeaderTaskRunner.DEFAULT_FAILURES_BEFORE_HAND_OVER)) {
             source.tell(new Leadership.Leading(5, () -> valid.get() || refusals.incrementAndGet() < 0));
             assertThat(course.poll(20, TimeUnit.SECONDS)).isEqualTo("begins");
             valid.set(false);
@@ -166,12 +170,16 @@ class LeaderTaskRunnerTest {
     @ValueSource(booleans = {false, true})
     void shouldStartATaskAgainThatHasReturnedAfterASingleDoubt(boolean asksTheSource) throws Exception {
         CountDownLatch twice = new CountDownLatch(2);
-        try (LeaderTaskRunner runner = new LeaderTaskRunner("r", source, leading -> {
-            twice.countDown();
-            while (asksTheSource ? source.isLeader() : leading.isValid()) {
-                Thread.sleep(1);
-            }
-        })) {
+        try (LeaderTaskRunner runner = new LeaderTaskRunner(
+                "r",
+                source,
+                leading -> {
+                    twice.countDown();
+                    while (asksTheSource ? source.isLeader() : leading.isValid()) {
+                        Thread.sleep(1);
+                    }
+                },
+                LeaderTaskRunner.DEFAULT_FAILURES_BEFORE_HAND_OVER)) {
             leadWithOneDoubt();
             await(twice);
             assertThat(runner.stopAndAwait(Duration.ofSeconds(20))).isTrue();
@@ -183,13 +191,17 @@ class LeaderTaskRunnerTest {
     void shouldKeepTheAnswerForTheRunAndRestartATaskThatOnlyWaits() throws Exception {
         AtomicInteger runs = new AtomicInteger();
         LinkedBlockingQueue<Integer> working = new LinkedBlockingQueue<>();
-        try (LeaderTaskRunner runner = new LeaderTaskRunner("r", source, leading -> {
-            int run = runs.incrementAndGet();
-            while (!leading.isValid()) {
-                Thread.sleep(1);
-            }
-            working.add(run);
-        })) {
+        try (LeaderTaskRunner runner = new LeaderTaskRunner(
+                "r",
+                source,
+                leading -> {
+                    int run = runs.incrementAndGet();
+                    while (!leading.isValid()) {
+                        Thread.sleep(1);
+                    }
+                    working.add(run);
+                },
+                LeaderTaskRunner.DEFAULT_FAILURES_BEFORE_HAND_OVER)) {
             leadWithOneDoubt();
             assertThat(working.poll(20, TimeUnit.SECONDS)).isEqualTo(2);
             assertThat(runner.stopAndAwait(Duration.ofSeconds(20))).isTrue();
@@ -200,11 +212,15 @@ class LeaderTaskRunnerTest {
     void shouldNotRepeatATaskThatReturnsWithItsThreadInterrupted() throws Exception {
         AtomicInteger runs = new AtomicInteger();
         LinkedBlockingQueue<Boolean> interrupted = new LinkedBlockingQueue<>();
-        try (LeaderTaskRunner runner = new LeaderTaskRunner("r", source, leading -> {
-            runs.incrementAndGet();
-            interrupted.add(Thread.currentThread().isInterrupted());
-            Thread.currentThread().interrupt();
-        })) {
+        try (LeaderTaskRunner runner = new LeaderTaskRunner(
+                "r",
+                source,
+                leading -> {
+                    runs.incrementAndGet();
+                    interrupted.add(Thread.currentThread().isInterrupted());
+                    Thread.currentThread().interrupt();
+                },
+                LeaderTaskRunner.DEFAULT_FAILURES_BEFORE_HAND_OVER)) {
             source.lead(1);
             assertThat(interrupted.poll(20, TimeUnit.SECONDS)).isFalse();
             source.lead(2);
@@ -219,17 +235,21 @@ class LeaderTaskRunnerTest {
     @Test
     void shouldSurviveAnExceptionThatCannotBeLogged() throws Exception {
         CountDownLatch second = new CountDownLatch(2);
-        try (LeaderTaskRunner runner = new LeaderTaskRunner("r", source, leading -> {
-            second.countDown();
-            throw new IllegalStateException() {
-                private static final long serialVersionUID = 1L;
+        try (LeaderTaskRunner runner = new LeaderTaskRunner(
+                "r",
+                source,
+                leading -> {
+                    second.countDown();
+                    throw new IllegalStateException() {
+                        private static final long serialVersionUID = 1L;
 
-                @Override
-                public String getMessage() {
-                    throw new IllegalArgumentException("as the test wants it");
-                }
-            };
-        })) {
+                        @Override
+                        public String getMessage() {
+                            throw new IllegalArgumentException("as the test wants it");
+                        }
+                    };
+                },
+                LeaderTaskRunner.DEFAULT_FAILURES_BEFORE_HAND_OVER)) {
             source.lead(1);
             await(second);
             assertThat(runner.stopAndAwait(Duration.ofSeconds(20))).isTrue();
@@ -240,15 +260,19 @@ class LeaderTaskRunnerTest {
     void shouldCloseOnAnInterruptedThreadAndKeepTheInterrupt() throws Exception {
         CountDownLatch begun = new CountDownLatch(1);
         AtomicInteger ended = new AtomicInteger();
-        LeaderTaskRunner runner = new LeaderTaskRunner("r", source, leading -> {
-            begun.countDown();
-            try {
-                new CountDownLatch(1).await();
-            } finally {
-                Thread.sleep(100); // its clean-up takes a while
-                ended.incrementAndGet();
-            }
-        });
+        LeaderTaskRunner runner = new LeaderTaskRunner(
+                "r",
+                source,
+                leading -> {
+                    begun.countDown();
+                    try {
+                        new CountDownLatch(1).await();
+                    } finally {
+                        Thread.sleep(100); // its clean-up takes a while
+                        ended.incrementAndGet();
+                    }
+                },
+                LeaderTaskRunner.DEFAULT_FAILURES_BEFORE_HAND_OVER);
         source.lead(1);
         await(begun);
         Thread.currentThread().interrupt();

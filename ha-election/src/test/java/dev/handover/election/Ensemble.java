@@ -1,7 +1,7 @@
 package dev.handover.election;
 
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.TcpProxy;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.handover.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.replication.HaNode;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;

@@ -7,7 +7,7 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.Tier;
 import dev.handover.election.LeaderElection;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.replication.HaNode;
 import dev.handover.shared.SharedState;

@@ -8,7 +8,7 @@ import dev.handover.NodeId;
 import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.election.LeaderElection;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.guard.GuardMetrics;
 import dev.handover.guard.GuardRegistry;
 import dev.handover.leadership.Leadership;

@@ -11,7 +11,6 @@ import dev.handover.replication.Command;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
-import dev.handover.replication.internal.NodeFaults;
 import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
 import dev.handover.spring.internal.lifecycle.ArchiveRehearsal;
@@ -24,7 +23,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -183,11 +181,11 @@ class DatabaseApplicationIT {
         List<ConfigurableApplicationContext> lost = List.of(start(settings), start(settings));
         lost.forEach(DatabaseApplicationIT::awaitReady);
         Await.until("two copies count", () -> lost.stream().allMatch(each -> copies(each) == 2));
-        NodeFaults faults = ServiceLoader.load(NodeFaults.class).findFirst().orElseThrow();
         List<HaNode> nodes =
                 lost.stream().map(each -> each.getBean(HaNode.class)).toList();
-        List<Runnable> paused = nodes.stream().map(faults::pause).toList(); // so that neither outlives the other
-        nodes.forEach(faults::kill);
+        List<Runnable> paused =
+                nodes.stream().map(node -> node.internals().pause()).toList(); // so that neither outlives the other
+        nodes.forEach(node -> node.internals().crash());
         paused.forEach(Runnable::run);
 
         ConfigurableApplicationContext next = start(settings);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.election.LeaderElection;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.replication.HaNode;

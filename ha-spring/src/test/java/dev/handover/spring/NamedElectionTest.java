@@ -189,8 +189,8 @@ class NamedElectionTest {
     @Tag(Tier.SYSTEM)
     void shouldBeReadyButNotHealthyAfterTheLastInstanceOfAnEarlierReleaseWasReplaced() throws Exception {
         ReplicaId old = new ReplicaId(NodeId.of("old"), UUID.randomUUID());
-        Configuration withoutLease =
-                new Configuration(UUID.randomUUID(), 1, old, List.of(old), 1, 1, UUID.randomUUID(), "created");
+        Configuration withoutLease = new Configuration(
+                UUID.randomUUID(), 1, old, List.of(old), 1, 1, UUID.randomUUID(), "created", 0, List.of(), 0);
         try (ConfigurationStore store = memory.store.connect()) {
             Await.get(store.compareAndSet(GroupId.of("billing"), ConfigurationStore.NOT_EXISTING, withoutLease));
         }

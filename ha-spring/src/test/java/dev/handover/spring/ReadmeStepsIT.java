@@ -6,7 +6,7 @@ import dev.handover.Await;
 import dev.handover.FreePort;
 import dev.handover.ProjectFiles;
 import dev.handover.Tier;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.harness.Program;
 import java.io.File;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.election.Candidate;
 import dev.handover.election.LeaderElection;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.leadership.Leadership;
 import java.nio.file.Files;
 import java.nio.file.Path;

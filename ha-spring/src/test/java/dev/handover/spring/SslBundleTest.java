@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.FreePort;
 import dev.handover.Tier;
 import dev.handover.election.LeaderElection;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.transport.Transport;
 import dev.handover.spring.internal.properties.InvalidPropertyException;

@@ -6,7 +6,7 @@ import dev.handover.Await;
 import dev.handover.FreePort;
 import dev.handover.Repetitions;
 import dev.handover.Tier;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.harness.Child;
 import dev.handover.harness.PostgresServer;
 import dev.handover.harness.Program;

@@ -3,7 +3,7 @@ package dev.handover.spring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.Session;

@@ -9,7 +9,7 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.ops.OpsModel;
 import dev.handover.replication.HaNode;

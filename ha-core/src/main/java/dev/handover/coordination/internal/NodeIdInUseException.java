@@ -7,7 +7,7 @@ import java.util.SortedSet;
 
 /**
  * Thrown when a node was not announced, because another running process has announced itself under the same id and has
- * a group in common with it, or belongs to another application that would be disturbed. The message names the id, the
+ * a group in common with it. The message names the id, the
  * address of the other process, the groups, and the remedy.
  */
 public final class NodeIdInUseException extends StoreRefusedException {

@@ -56,15 +56,6 @@ public final class LeaderTaskRunner implements AutoCloseable {
      * Starts a runner.
      *
      * @param name name of the thread, and in log messages
-     */
-    public LeaderTaskRunner(String name, LeadershipSource source, LeaderTask task) {
-        this(name, source, task, DEFAULT_FAILURES_BEFORE_HAND_OVER);
-    }
-
-    /**
-     * Starts a runner.
-     *
-     * @param name name of the thread, and in log messages
      * @param failuresBeforeHandOver number of failures in a row after which the leadership is offered to another
      *     candidate; 0 for never
      */

@@ -27,8 +27,6 @@ public final class ZooKeeperAccess {
     /** No credentials, and znodes that are open to every client of ZooKeeper: the default. */
     public static final ZooKeeperAccess OPEN = new ZooKeeperAccess(List.of(), ZooDefs.Ids.OPEN_ACL_UNSAFE);
 
-    // in the order of ZooKeeper's bits
-
     private final List<AuthInfo> credentials;
     private final List<ACL> acl;
 

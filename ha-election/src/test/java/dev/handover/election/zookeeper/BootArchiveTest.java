@@ -14,7 +14,6 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.Tier;
 import dev.handover.election.zookeeper.internal.Content;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -9,7 +9,6 @@ import dev.handover.Tier;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -56,7 +56,10 @@ class ContentTest {
             1,
             2,
             UUID.fromString("00000000-0000-4000-8000-000000000007"),
-            "a does not answer\n\\ für 5 s = all");
+            "a does not answer\n\\ für 5 s = all",
+            0,
+            List.of(),
+            0);
 
     @Test
     void shouldWriteWhatPeopleCanRead() throws Exception {
@@ -129,7 +132,10 @@ class ContentTest {
                         1,
                         1,
                         READ.nonce(),
-                        "x".repeat(Content.MAX_BYTES))))
+                        "x".repeat(Content.MAX_BYTES),
+                        0,
+                        List.of(),
+                        0)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(String.valueOf(Content.MAX_BYTES));
     }
@@ -246,7 +252,10 @@ class ContentTest {
                                 minInSync,
                                 featureLevel,
                                 new UUID(~uuid.getMostSignificantBits(), uuid.getLeastSignificantBits()),
-                                reason)
+                                reason,
+                                0,
+                                List.of(),
+                                0)
                         .withLeaseNanos(minInSync % 2 == 0 ? 0 : epoch)
                         .withRemoved(
                                 featureLevel % 2 == 0 ? List.of() : List.of(NodeId.of("gone-1"), NodeId.of("gone-2"))));

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.coordination.CasOutcome;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -15,7 +15,6 @@ import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.Reachability;
 import dev.handover.coordination.VersionedConfiguration;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

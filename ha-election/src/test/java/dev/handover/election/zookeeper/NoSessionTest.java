@@ -6,7 +6,6 @@ import com.sun.net.httpserver.HttpServer;
 import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.election.LeaderElection;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.internal.Servers;
 import dev.handover.election.zookeeper.internal.StatusAnswer;
 import java.io.IOException;

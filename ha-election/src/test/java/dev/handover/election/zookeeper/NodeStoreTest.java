@@ -16,7 +16,6 @@ import dev.handover.Tier;
 import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

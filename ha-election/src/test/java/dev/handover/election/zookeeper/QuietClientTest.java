@@ -13,7 +13,6 @@ import dev.handover.GroupId;
 import dev.handover.Tier;
 import dev.handover.coordination.Reachability;
 import dev.handover.election.LeaderElection;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import dev.handover.leadership.Leadership;
 import java.io.IOException;
 import java.nio.file.Path;

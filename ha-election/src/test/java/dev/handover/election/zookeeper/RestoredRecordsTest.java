@@ -7,7 +7,6 @@ import dev.handover.FreePort;
 import dev.handover.Tier;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.VersionedRecord;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -19,7 +19,8 @@ final class Samples {
     private Samples() {}
 
     static Configuration configuration(long epoch, ReplicaId leader) {
-        return new Configuration(LINEAGE, epoch, leader, List.of(A, B), 1, 1, UUID.randomUUID(), "test " + epoch);
+        return new Configuration(
+                LINEAGE, epoch, leader, List.of(A, B), 1, 1, UUID.randomUUID(), "test " + epoch, 0, List.of(), 0);
     }
 
     static Member member(String node, int port) {

@@ -17,7 +17,6 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.ConfigurationStoreContract;
 import dev.handover.coordination.Reachability;
 import dev.handover.election.zookeeper.internal.Client;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

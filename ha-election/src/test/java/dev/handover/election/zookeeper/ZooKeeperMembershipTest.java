@@ -13,7 +13,6 @@ import dev.handover.Tier;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.internal.NodeIdInUseException;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -9,7 +9,6 @@ import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.RecordStoreContract;
 import dev.handover.coordination.VersionedRecord;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;

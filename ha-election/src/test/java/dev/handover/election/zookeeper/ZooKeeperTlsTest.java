@@ -15,7 +15,6 @@ import dev.handover.Tier;
 import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.Reachability;
 import dev.handover.election.LeaderElection;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import dev.handover.leadership.Leadership;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

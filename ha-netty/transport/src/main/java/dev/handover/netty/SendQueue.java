@@ -69,15 +69,8 @@ final class SendQueue {
     }
 
     /**
-     * Adds a message. Any thread may call it. Returns false if too much is waiting already, or if the loop has ended.
-     */
-    boolean offer(Envelope envelope, long messageBytes) {
-        return offer(envelope, messageBytes, null);
-    }
-
-    /**
-     * Adds a message as the other method does, and runs {@code copied} on the event loop when the message is encoded.
-     * It does not run if the message is never encoded.
+     * Adds a message from any thread. Returns false if too much is waiting already, or if the loop has ended. Runs
+     * {@code copied} on the event loop when the message is encoded, and so perhaps never.
      */
     boolean offer(Envelope envelope, long messageBytes, @Nullable Runnable copied) {
         long cost = cost(messageBytes);

@@ -131,7 +131,7 @@ class MessageCodecTest {
         ReplicaId a = new ReplicaId(NodeId.of("a"), log);
         ReplicaId b = new ReplicaId(NodeId.of("b"), log);
         Transferred message = new Transferred(new VersionedConfiguration(
-                new Configuration(log, 3, a, List.of(a, b), 1, 1, log, "transfer from b"), 4));
+                new Configuration(log, 3, a, List.of(a, b), 1, 1, log, "transfer from b", 0, List.of(), 0), 4));
         byte[] bytes = Messages.encoded(message);
         int behind = 16 + 4 + 4 + 16 + 2 + "transfer from b".length() + 8 + 4;
         int second = bytes.length - behind - 1; // the name of b

@@ -62,7 +62,7 @@ class SendQueueTest {
     }
 
     private void send(Message message) {
-        assertThat(outbox.offer(new Envelope(GroupId.of("g"), A, message), MessageCodec.size(message)))
+        assertThat(outbox.offer(new Envelope(GroupId.of("g"), A, message), MessageCodec.size(message), null))
                 .isTrue();
         channel.runPendingTasks();
     }
@@ -89,7 +89,7 @@ class SendQueueTest {
     void shouldWriteTogetherWhatWaitsTogether() {
         for (int i = 0; i < 1000; i++) {
             Ack ack = new Ack(7, i, i);
-            outbox.offer(new Envelope(GroupId.of("g"), A, ack), MessageCodec.size(ack));
+            outbox.offer(new Envelope(GroupId.of("g"), A, ack), MessageCodec.size(ack), null);
         }
         channel.runPendingTasks();
         assertThat(kernel.buffers).as("buffers of 1000 small messages").hasSizeLessThan(3);

@@ -130,7 +130,9 @@ public final class FakeSource implements ArchiveSource, SnapshotStore {
 
     @Override
     public Configuration configuration() {
-        return isStarting ? null : new Configuration(lineage, epoch, leader, inSync, 1, 1, new UUID(1, 1), "test");
+        return isStarting
+                ? null
+                : new Configuration(lineage, epoch, leader, inSync, 1, 1, new UUID(1, 1), "test", 0, List.of(), 0);
     }
 
     @Override

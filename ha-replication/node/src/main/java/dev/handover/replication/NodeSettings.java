@@ -702,21 +702,21 @@ abstract class NodeSettings {
         Duration beat = heartbeat == null ? failureTimeout.dividedBy(10) : heartbeat;
         ProtocolOptions defaults = ProtocolOptions.defaults();
         ProtocolOptions protocol = new ProtocolOptions(
-                        beat.toNanos(),
-                        failureTimeout.toNanos(),
-                        defaults.casRetryNanos(),
-                        drainTimeout.toNanos(),
-                        layout.minInSync,
-                        maxFeatureLevel,
-                        batchBytes(defaults.maxAppendBytes()),
-                        defaults.maxInFlightBytes(),
-                        defaults.maxUncommittedBytes(),
-                        defaults.maxUnappliedBytes(),
-                        layout.tailBytes(defaults.tailBytes()),
-                        defaults.joinLagEntries(),
-                        snapshotMarginEntries)
-                .withLeases(layout.leases(clockDrift))
-                .withLearner(learner);
+                beat.toNanos(),
+                failureTimeout.toNanos(),
+                defaults.casRetryNanos(),
+                drainTimeout.toNanos(),
+                layout.minInSync,
+                maxFeatureLevel,
+                learner,
+                batchBytes(defaults.maxAppendBytes()),
+                defaults.maxInFlightBytes(),
+                defaults.maxUncommittedBytes(),
+                defaults.maxUnappliedBytes(),
+                layout.tailBytes(defaults.tailBytes()),
+                defaults.joinLagEntries(),
+                snapshotMarginEntries,
+                layout.leases(clockDrift));
         Topology topology = layout.resolve(store, "true".equals(attributes.get(MemberAttributes.DISPOSABLE)));
         return new NodeOptions(
                 cluster,

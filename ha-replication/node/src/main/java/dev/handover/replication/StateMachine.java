@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface StateMachine {
     /**
-     * Applies a committed command, exactly once per state. Use {@code InPlaceStateMachine} to avoid an object for each
+     * Applies a committed command, exactly once per state. Use {@link InPlaceStateMachine} to avoid an object for each
      * command.
      *
      * @return the result of {@link ReplicatedLog#submit}. The array is copied, and the copy is kept until the caller is

@@ -13,8 +13,6 @@ import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.archive.internal.maintenance.KeyRotation;
 import dev.handover.archive.internal.reader.ArchiveVerification;
-import dev.handover.archive.internal.reader.Restore;
-import dev.handover.archive.internal.reader.RestoreResult;
 import dev.handover.archive.internal.source.ArchiveResources;
 import dev.handover.archive.internal.upload.GroupArchiver;
 import dev.handover.coordination.ConfigurationStore;

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.NodeId;
 import dev.handover.TestEnvironment;
-import dev.handover.archive.internal.reader.Restore;
 import dev.handover.archive.internal.reader.RestoreTestArchive;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;

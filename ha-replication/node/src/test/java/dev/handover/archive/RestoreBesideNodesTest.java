@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.NodeId;
 import dev.handover.Tier;
-import dev.handover.archive.internal.reader.Restore;
-import dev.handover.archive.internal.reader.RestorePlan;
 import dev.handover.archive.internal.reader.RestoreTestArchive;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;

@@ -9,8 +9,6 @@ import dev.handover.NodeId;
 import dev.handover.archive.internal.format.EntryWriter;
 import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectWriter;
-import dev.handover.archive.internal.reader.Restore;
-import dev.handover.archive.internal.reader.RestorePlan;
 import dev.handover.archive.internal.reader.RestoreTestArchive;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;

@@ -16,11 +16,6 @@ import dev.handover.Tier;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveManifest.Gap;
 import dev.handover.archive.internal.reader.ArchiveVerification;
-import dev.handover.archive.internal.reader.Restore;
-import dev.handover.archive.internal.reader.RestoreHistory;
-import dev.handover.archive.internal.reader.RestoreLoss;
-import dev.handover.archive.internal.reader.RestorePlan;
-import dev.handover.archive.internal.reader.RestoreResult;
 import dev.handover.archive.internal.reader.RestoreTestArchive;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;
@@ -47,6 +42,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -364,7 +360,7 @@ class RestoreTest {
 
         ReplicaId old = new ReplicaId(NodeId.of("a"), new UUID(4, 4));
         Configuration present =
-                new Configuration(older.lineage, 42, old, List.of(old), 1, 2, new UUID(6, 6), "test", 0);
+                new Configuration(older.lineage, 42, old, List.of(old), 1, 2, new UUID(6, 6), "test", 0, List.of(), 0);
         store.compareAndSet(GROUP, ConfigurationStore.NOT_EXISTING, present).get(20, TimeUnit.SECONDS);
         assertTaken(older, older.lineage, 95);
         assertThat(restore(older).plan(store, List.of()).later()).isEmpty();
@@ -458,7 +454,7 @@ class RestoreTest {
         RestoreTestArchive archive = archive();
         ReplicaId old = new ReplicaId(NodeId.of("a"), new UUID(4, 4));
         Configuration present =
-                new Configuration(new UUID(3, 3), 42, old, List.of(old), 1, 2, new UUID(6, 6), "test", 0);
+                new Configuration(new UUID(3, 3), 42, old, List.of(old), 1, 2, new UUID(6, 6), "test", 0, List.of(), 0);
         store.compareAndSet(GROUP, ConfigurationStore.NOT_EXISTING, present).get(20, TimeUnit.SECONDS);
         assertRefused(restore(archive), "nothing of the present history", present.lineage() + "");
         assertThat(restore(archive)
@@ -478,10 +474,11 @@ class RestoreTest {
     void shouldContinueTheEpochsOfALivingStoreAndSayWhatIsLost() throws Exception {
         RestoreTestArchive archive = archive();
         ReplicaId old = new ReplicaId(NodeId.of("a"), new UUID(4, 4));
-        Configuration before =
-                new Configuration(archive.lineage, 42, old, List.of(old), 2, 2, new UUID(6, 6), "test", 77);
+        Configuration before = new Configuration(
+                archive.lineage, 42, old, List.of(old), 2, 2, new UUID(6, 6), "test", 77, List.of(), 0);
         store.compareAndSet(GROUP, ConfigurationStore.NOT_EXISTING, before).get(20, TimeUnit.SECONDS);
-        CommittedPosition noted = new CommittedPosition(archive.lineage, 42, 101, 11, BEGIN.plusSeconds(99));
+        CommittedPosition noted =
+                new CommittedPosition(archive.lineage, 42, 101, 11, BEGIN.plusSeconds(99), "", Map.of());
         store.records()
                 .compareAndSet(CommittedPosition.recordName(GROUP), -1, noted.encode())
                 .get(20, TimeUnit.SECONDS);

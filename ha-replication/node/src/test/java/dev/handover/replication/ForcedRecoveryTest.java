@@ -199,7 +199,17 @@ class ForcedRecoveryTest {
         try (ConfigurationStore store = others.connect()) {
             ReplicaId another = new ReplicaId(NodeId.of("a"), new java.util.UUID(5, 5));
             Configuration onlyOfThisNode = new Configuration(
-                    new java.util.UUID(1, 2), 9, another, List.of(another), 1, 1, new java.util.UUID(3, 3), "test");
+                    new java.util.UUID(1, 2),
+                    9,
+                    another,
+                    List.of(another),
+                    1,
+                    1,
+                    new java.util.UUID(3, 3),
+                    "test",
+                    0,
+                    List.of(),
+                    0);
             store.compareAndSet(GROUP, ConfigurationStore.NOT_EXISTING, onlyOfThisNode)
                     .get(5, TimeUnit.SECONDS);
             assertRefused(() -> plan(store, "a", false), "continued without this copy", "Keep the data directory");

@@ -7,7 +7,6 @@ import dev.handover.NodeId;
 import dev.handover.OutcomeUnknownException;
 import dev.handover.Tier;
 import dev.handover.replication.TestCluster.Running;
-import dev.handover.replication.internal.InPlaceStateMachine;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -15,7 +15,6 @@ import dev.handover.CommandRejectedException;
 import dev.handover.HandoverException;
 import dev.handover.Role;
 import dev.handover.replication.TestCluster.Running;
-import dev.handover.replication.internal.InPlaceStateMachine;
 import dev.handover.replication.internal.calls.MarkedAnswer;
 import dev.handover.replication.internal.state.SessionsCodec;
 import dev.handover.replication.protocol.internal.LogEntry;

@@ -67,7 +67,8 @@ class StoreCopyTest {
         get(store.compareAndSet(
                 group,
                 version,
-                new Configuration(new UUID(9, 9), epoch, A, inSync, 1, 1, UUID.randomUUID(), "a leads")));
+                new Configuration(
+                        new UUID(9, 9), epoch, A, inSync, 1, 1, UUID.randomUUID(), "a leads", 0, List.of(), 0)));
     }
 
     private static Configuration read(ConfigurationStore store) throws Exception {

@@ -60,8 +60,8 @@ class ArchivePageTest {
             import dev.handover.archive.ArchiveKeys;
             import dev.handover.archive.ArchiveStore;
             import dev.handover.archive.ArchiveStores;
-            import dev.handover.archive.internal.reader.Restore;
-            import dev.handover.archive.internal.reader.RestorePlan;
+            import dev.handover.archive.Restore;
+            import dev.handover.archive.RestorePlan;
             import java.nio.file.Path;
             import java.util.List;
 

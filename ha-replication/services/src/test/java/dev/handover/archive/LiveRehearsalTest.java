@@ -181,7 +181,7 @@ class LiveRehearsalTest {
     void shouldSayWhatIsKnownAtLeastIfNoLeaderAnswers() throws Exception {
         try (ConfigurationStore live = configurations.connect();
                 ConfigurationStore old = configurations.connect()) {
-            CommittedPosition noted = new CommittedPosition(new UUID(1, 1), 3, 24, 3, Instant.EPOCH);
+            CommittedPosition noted = new CommittedPosition(new UUID(1, 1), 3, 24, 3, Instant.EPOCH, "", Map.of());
             live.records()
                     .compareAndSet(CommittedPosition.recordName(GROUP), -1, noted.encode())
                     .get(20, SECONDS);

@@ -9,7 +9,6 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.TestEnvironment;
-import dev.handover.archive.internal.reader.Restore;
 import dev.handover.archive.rehearsal.Rehearsal;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;

@@ -16,10 +16,10 @@ import dev.handover.archive.rehearsal.RehearsalReport;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;
 import dev.handover.replication.Command;
+import dev.handover.replication.InPlaceStateMachine;
 import dev.handover.replication.Simulated;
 import dev.handover.replication.SimulatedTests;
 import dev.handover.replication.StateMachine;
-import dev.handover.replication.internal.InPlaceStateMachine;
 import dev.handover.replication.recovery.internal.CommittedPosition;
 import dev.handover.testkit.internal.memory.InMemoryConfigurationStore;
 import java.io.IOException;
@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -119,8 +120,8 @@ class RehearsalTest {
         InMemoryConfigurationStore zooKeeper = new InMemoryConfigurationStore(environment);
         try (ConfigurationStore live = zooKeeper.connect()) {
             assertThat(rehearsal(archive, false).live(live).run().lost()).isZero();
-            CommittedPosition noted =
-                    new CommittedPosition(archive.lineage, 3, 24, 3, Instant.ofEpochMilli(RestoreTestArchive.time(22)));
+            CommittedPosition noted = new CommittedPosition(
+                    archive.lineage, 3, 24, 3, Instant.ofEpochMilli(RestoreTestArchive.time(22)), "", Map.of());
             live.records()
                     .compareAndSet(CommittedPosition.recordName(GROUP), -1, noted.encode())
                     .get(20, TimeUnit.SECONDS);
@@ -219,7 +220,7 @@ class RehearsalTest {
         try (ConfigurationStore live = zooKeeper.connect()) {
             ReplicaId a = new ReplicaId(NodeId.of("a"), new UUID(4, 4));
             Configuration present =
-                    new Configuration(older.lineage, 42, a, List.of(a), 1, 2, new UUID(6, 6), "test", 0);
+                    new Configuration(older.lineage, 42, a, List.of(a), 1, 2, new UUID(6, 6), "test", 0, List.of(), 0);
             live.compareAndSet(GROUP, ConfigurationStore.NOT_EXISTING, present).get(20, TimeUnit.SECONDS);
             RehearsalReport report = rehearsal(older, false).live(live).run();
             assertThat(report.index()).isEqualTo(20);

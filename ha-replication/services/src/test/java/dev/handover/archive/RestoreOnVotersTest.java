@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.archive.internal.reader.Restore;
 import dev.handover.archive.rehearsal.Rehearsal;
 import dev.handover.archive.rehearsal.RehearsalReport;
 import dev.handover.continuity.Continuity;

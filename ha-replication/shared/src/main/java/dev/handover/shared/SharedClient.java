@@ -350,12 +350,7 @@ final class SharedClient {
                         + (machine.roomsOfOtherSite().isEmpty() ? "" : ", also those of the other site"));
     }
 
-    /** Reads the newest state, including everything that was acknowledged before. */
-    <T extends @Nullable Object> T read(Supplier<T> reader) {
-        return read(reader, UNLIMITED);
-    }
-
-    /** Does the same as {@link #read(Supplier)}, and waits for at most this time. */
+    /** Reads the newest state, including everything that was acknowledged before. Waits for at most this time. */
     <T extends @Nullable Object> T read(Supplier<T> reader, long nanos) {
         return read(OwnCopy.ALL_KEYS, reader, nanos);
     }

@@ -7,7 +7,7 @@ import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.TestEnvironment;
-import dev.handover.archive.internal.reader.Restore;
+import dev.handover.archive.Restore;
 import dev.handover.archive.internal.store.FileArchiveStore;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;

@@ -42,7 +42,7 @@ final class OperatorMutations {
             NodeMutation.of(
                     "same-copy-twice",
                     LostVoters.class,
-                    "FirstEpoch",
+                    "FirstEpochs",
                     "Math.max(ticks, known + (missing == Missing.NOTHING ? 1 : MARGIN))",
                     "known + (missing == Missing.NOTHING ? 1 : MARGIN)"),
             NodeMutation.of(

@@ -58,7 +58,7 @@ final class RefusedStarts implements Procedure {
         occupant.newThread("main", () -> {
                     try {
                         Transport transport = world.network.transport(occupant, machine.host, Machine.PORT);
-                        new AdminClient(transport, "another", Map.of(), Shell.TIMEOUT);
+                        new AdminClient(transport, "another", Map.of(), Shell.TIMEOUT, null);
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }

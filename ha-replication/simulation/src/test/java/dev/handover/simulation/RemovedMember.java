@@ -103,7 +103,7 @@ final class RemovedMember implements Procedure {
         world.note(verb + " " + member + " in " + group);
         return new Shell(world, leader).attempt(session -> {
             try (AdminClient client = new AdminClient(
-                    session.transport(), Shell.CLUSTER, Map.of(id, Shell.addressOf(leader)), Shell.TIMEOUT)) {
+                    session.transport(), Shell.CLUSTER, Map.of(id, Shell.addressOf(leader)), Shell.TIMEOUT, null)) {
                 return client.ask(id, group, verb, member.name);
             }
         });

@@ -129,7 +129,12 @@ final class RestoreIntoDatabase implements Procedure {
                         : ArchiveSettings.of(
                                 source == Source.TABLE ? table : new ReplacedStates(table, ReplacedStates.LOCATION));
                 WantedState wanted = new WantedState(archive, List.of(), null, time);
-                TableRestore.plan(store, table, wanted, RestoreRequest.all(onlyLost), world::note)
+                TableRestore.plan(
+                                store,
+                                table,
+                                wanted,
+                                new RestoreRequest(null, onlyLost, false, false, List.of()),
+                                world::note)
                         .carryOut("operator", SharedState::restoreCleanup, group -> progress -> {});
                 return true;
             } catch (RefusalException e) {

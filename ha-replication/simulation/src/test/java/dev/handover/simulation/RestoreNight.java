@@ -140,7 +140,10 @@ final class RestoreNight implements AutoCloseable {
     }
 
     End undo() {
-        return change(replaced, false, () -> command("shop", null, null, RestoreRequest.all(false)));
+        return change(
+                replaced,
+                false,
+                () -> command("shop", null, null, new RestoreRequest(null, false, false, false, List.of())));
     }
 
     boolean canUndo() {
@@ -172,8 +175,10 @@ final class RestoreNight implements AutoCloseable {
         state = new TreeMap<>(served);
         replaced = new TreeMap<>();
         continuesRestore = false;
-        End first = command("shop", shop::archive, null, RestoreRequest.all(true));
-        if (first == End.KILLED && command("shop", shop::archive, null, RestoreRequest.all(true)) == End.REFUSED) {
+        End first = command("shop", shop::archive, null, new RestoreRequest(null, true, false, false, List.of()));
+        if (first == End.KILLED
+                && command("shop", shop::archive, null, new RestoreRequest(null, true, false, false, List.of()))
+                        == End.REFUSED) {
             assertThat(refusal).hasMessageContaining("no recovery is needed");
         }
         assertThat(first).as("the recovery: %s", refusal).isNotEqualTo(End.REFUSED);

@@ -164,7 +164,7 @@ class RestoreSequencesTest {
             }
             boolean recovers = random.nextBoolean();
             Instant time = recovers ? null : night.live.lastKey();
-            RestoreRequest request = RestoreRequest.all(recovers);
+            RestoreRequest request = new RestoreRequest(null, recovers, false, false, List.of());
             End end =
                     switch (random.nextInt(3)) {
                         case 0 -> night.command("shop", staging::archive, time, request);
@@ -174,7 +174,7 @@ class RestoreSequencesTest {
                                     "shop",
                                     night.shop::archive,
                                     Simulator.BEGINNING.minusSeconds(1),
-                                    RestoreRequest.all(false));
+                                    new RestoreRequest(null, false, false, false, List.of()));
                     };
             assertThat(end).isEqualTo(End.REFUSED);
         }
@@ -193,12 +193,20 @@ class RestoreSequencesTest {
             night.shop.isMounted = true;
             night.shop.database.dropTables();
 
-            assertThat(night.command("shop", night.shop::archive, wanted, RestoreRequest.all(false)))
+            assertThat(night.command(
+                            "shop",
+                            night.shop::archive,
+                            wanted,
+                            new RestoreRequest(null, false, false, false, List.of())))
                     .isEqualTo(End.REFUSED);
             Instant offered =
                     Instant.parse(night.refusal.offers().get(0).options().get("--at"));
             assertThat(offered).isBefore(archived);
-            assertThat(night.command("shop", night.shop::archive, offered, RestoreRequest.all(false)))
+            assertThat(night.command(
+                            "shop",
+                            night.shop::archive,
+                            offered,
+                            new RestoreRequest(null, false, false, false, List.of())))
                     .isEqualTo(End.DONE);
             assertThat(night.shop.start().get("orders")).containsExactly(1L);
         }
@@ -294,7 +302,11 @@ class RestoreSequencesTest {
             production.shop.database.restore(intact);
             RestoreRequest copy = new RestoreRequest(null, false, true, false, List.of());
 
-            assertThat(production.command("shop", production.shop::archive, null, RestoreRequest.all(true)))
+            assertThat(production.command(
+                            "shop",
+                            production.shop::archive,
+                            null,
+                            new RestoreRequest(null, true, false, false, List.of())))
                     .isEqualTo(End.REFUSED);
             assertThat(production.refusal.offers().get(0).options()).containsKey(RestoreRequest.COPY);
             assertThat(production.command("shop", production.shop::archive, null, copy))

@@ -51,7 +51,7 @@ final class SiteTool {
         site.machines.forEach(machine -> nodes.put(NodeId.of(machine.name), Shell.addressOf(machine)));
         new Shell(world, site.machines.get(0)).repeat(session -> {
             try (ConfigurationStore store = session.connect();
-                    AdminClient client = new AdminClient(session.transport(), Shell.CLUSTER, nodes, TIMEOUT)) {
+                    AdminClient client = new AdminClient(session.transport(), Shell.CLUSTER, nodes, TIMEOUT, null)) {
                 command.run(new SiteTool(world, site, store, client));
                 return true;
             }

@@ -40,8 +40,8 @@ import org.junit.jupiter.api.Test;
 class StoreMoveTest {
     private static final GroupId GROUP = GroupId.of("g");
     private static final ReplicaId LEADER = new ReplicaId(NodeId.of("b"), new UUID(1, 2));
-    private static final Configuration STORED =
-            new Configuration(new UUID(3, 4), 7, LEADER, List.of(LEADER), 1, 1, new UUID(5, 6), "test");
+    private static final Configuration STORED = new Configuration(
+            new UUID(3, 4), 7, LEADER, List.of(LEADER), 1, 1, new UUID(5, 6), "test", 0, List.of(), 0);
 
     private interface Command {
         void run(SimulatedProcess process, ConfigurationStore database) throws IOException;

@@ -2,9 +2,9 @@ package dev.handover.testkit;
 
 import dev.handover.CommandRejectedException;
 import dev.handover.replication.Command;
+import dev.handover.replication.InPlaceStateMachine;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.StateSnapshot;
-import dev.handover.replication.internal.InPlaceStateMachine;
 import dev.handover.replication.typed.TypedStateMachine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

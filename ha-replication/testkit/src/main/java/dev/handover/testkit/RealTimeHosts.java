@@ -32,7 +32,7 @@ final class RealTimeHosts implements Hosts {
 
     @Override
     public Runnable pause(HaNode node) throws Exception {
-        return TestNodes.pause(node);
+        return node.internals().pause();
     }
 
     @Override

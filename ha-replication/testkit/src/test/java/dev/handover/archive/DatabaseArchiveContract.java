@@ -75,7 +75,8 @@ public abstract class DatabaseArchiveContract {
     @Test
     void shouldKeepTheRowsOfALoneLeaderInOrderAndOutOfSight() throws Exception {
         ReplicaId self = new ReplicaId(NodeId.of("a"), UUID.randomUUID());
-        Configuration led = new Configuration(UUID.randomUUID(), 7, self, List.of(self), 1, 2, UUID.randomUUID(), "");
+        Configuration led = new Configuration(
+                UUID.randomUUID(), 7, self, List.of(self), 1, 2, UUID.randomUUID(), "", 0, List.of(), 0);
         WriteThroughRows lone = new WriteThroughRows(ArchiveSettings.of(store), GroupId.of("shared"));
         WriteThroughRows.Mark mark = new WriteThroughRows.Mark(true, 0, 0);
         Await.get(lone.mark(led, mark).get());

@@ -1,5 +1,6 @@
 package dev.handover.coordination;
 
+import dev.handover.internal.Environment;
 import dev.handover.testkit.internal.memory.InMemoryRecords;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -7,7 +8,7 @@ import org.junit.jupiter.api.AfterEach;
 
 class InMemoryRecordsTest extends RecordStoreContract {
     private final ExecutorService executor = Executors.newSingleThreadExecutor();
-    private final InMemoryRecords records = new InMemoryRecords(executor);
+    private final InMemoryRecords records = new InMemoryRecords(executor, Environment.SYSTEM);
 
     @AfterEach
     void end() {

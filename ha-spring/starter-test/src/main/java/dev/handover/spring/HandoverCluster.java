@@ -8,7 +8,6 @@ import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
-import dev.handover.replication.internal.NodeFaults;
 import dev.handover.replication.transport.Transport;
 import dev.handover.replication.voters.internal.Voters;
 import dev.handover.spring.internal.lifecycle.ManagedLog;
@@ -34,7 +33,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -69,12 +67,6 @@ public final class HandoverCluster implements ApplicationListener<ApplicationRea
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private record Peer(HaNode node, Map<String, ReplicatedLog> logs) {}
-
-    /** The faults of the test kit; null if the test kit is not on the class path. */
-    private static final @Nullable NodeFaults FAULTS = ServiceLoader.load(
-                    NodeFaults.class, NodeFaults.class.getClassLoader())
-            .findFirst()
-            .orElse(null);
 
     private final int peers;
     private final GenericApplicationContext context;
@@ -171,7 +163,7 @@ public final class HandoverCluster implements ApplicationListener<ApplicationRea
 
     /**
      * Ends a node abruptly, as SIGKILL does: its connections are closed, its port refuses new ones, and it notifies no
-     * other node. With the test kit on the class path, a killed peer also loses everything that it has not synced to
+     * other node. A killed peer also loses everything that it has not synced to
      * its disk. The application's own node cannot be restarted in this context. Use {@code @DirtiesContext} after
      * killing it.
      */
@@ -184,32 +176,22 @@ public final class HandoverCluster implements ApplicationListener<ApplicationRea
         synchronized (this) {
             peer = running.remove(node);
         }
-        if (peer != null && FAULTS != null) {
+        if (peer == null) {
+            transport.close();
+        } else {
             resume(node);
-            FAULTS.kill(peer.node);
-            return;
-        }
-        transport.close();
-        if (peer != null) {
-            peer.node.close();
+            peer.node.internals().crash();
         }
     }
 
     /**
      * Suspends a node's threads, as SIGSTOP or a long garbage collection does, until {@link #resume} is called. A
-     * paused leader is replaced after the failure timeout, and is not aware of that when it continues. Needs the test
-     * kit on the class path of the tests.
-     *
-     * @throws IllegalStateException if the test kit is missing
+     * paused leader is replaced after the failure timeout, and is not aware of that when it continues.
      */
     public void pause(String node) {
-        if (FAULTS == null) {
-            throw new IllegalStateException("pause needs the test kit: add the dependency"
-                    + " dev.handover:ha-replication with the classifier 'testkit' and the scope 'test'");
-        }
         HaNode running = node(node);
         if (!paused.containsKey(node)) {
-            paused.put(node, FAULTS.pause(running));
+            paused.put(node, running.internals().pause());
         }
     }
 

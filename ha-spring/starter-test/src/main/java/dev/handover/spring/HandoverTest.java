@@ -31,7 +31,7 @@ import java.lang.annotation.Target;
  * {@code handover.voters} and {@code handover.store=database}, it is an embedded ZooKeeper. When the test
  * begins, all nodes are in sync and {@code app} leads. The application's properties are used, except those for the
  * locations of voters, ZooKeeper, the other nodes and the logs. Needs spring-test, and the dependency {@code
- * dev.handover:ha-spring-boot-starter-test}. With the test kit on the class path, the test can also pause nodes.
+ * dev.handover:ha-spring-boot-starter-test}.
  *
  * <p>Tests with the same number of peers share the cluster. Peers have the group {@code shared} if the application or
  * the test injects {@code SharedState}.

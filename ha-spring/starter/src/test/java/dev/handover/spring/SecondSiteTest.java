@@ -127,7 +127,8 @@ class SecondSiteTest {
                             NettyTransport.listen("127.0.0.1", 0),
                             "default",
                             Map.of(B, new InetSocketAddress("127.0.0.1", second)),
-                            LONG)) {
+                            LONG,
+                            null)) {
                 context.getBean(HaNode.class)
                         .log(GROUP)
                         .orElseThrow()

@@ -1,6 +1,6 @@
 package dev.handover.jmh.cluster;
 
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.jmh.process.Directories;
 import dev.handover.jmh.turns.Figure;
 import dev.handover.jmh.turns.Report;

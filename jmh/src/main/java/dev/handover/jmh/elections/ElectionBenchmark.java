@@ -1,6 +1,6 @@
 package dev.handover.jmh.elections;
 
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.examples.harness.RunningJvm;
 import dev.handover.jmh.process.CommandLine;
 import dev.handover.jmh.process.Directories;

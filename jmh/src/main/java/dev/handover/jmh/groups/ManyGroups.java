@@ -2,8 +2,8 @@ package dev.handover.jmh.groups;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import dev.handover.jmh.copies.Copies;
 import dev.handover.jmh.process.LiveHeap;
 import dev.handover.netty.NettyTransport;

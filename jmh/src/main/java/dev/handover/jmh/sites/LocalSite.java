@@ -79,7 +79,8 @@ final class LocalSite implements Site {
             joined.add(new Replica(node, node.join(GROUP, numbers), numbers));
         }
         replicas = joined;
-        admin = new AdminClient(NettyTransport.builder(place.host(), 0).build(), "default", place.nodes(), TIMEOUT);
+        admin = new AdminClient(
+                NettyTransport.builder(place.host(), 0).build(), "default", place.nodes(), TIMEOUT, null);
     }
 
     @Override

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.Tier;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.replication.protocol.internal.FeatureLevels;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -29,7 +29,7 @@ final class ShownCode {
         for (String page : ProjectFiles.userPages()) {
             shown.addPage(ProjectFiles.page(page));
         }
-        for (String page : List.of("../VERSIONING.md", "reference/metrics.md")) {
+        for (String page : List.of("../VERSIONING.md", "../SECURITY.md", "reference/metrics.md")) {
             shown.addPage(ProjectFiles.page(page));
         }
         for (Path source : ProjectFiles.copyableExamples(ProjectFiles.ROOT)) {

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One complete node. It consists of  the node, its replica, and the front end.
+ * One complete node. It consists of the node, its replica, and the front end.
  */
 final class KvServer implements AutoCloseable {
     /** Additional groups on the same node. */

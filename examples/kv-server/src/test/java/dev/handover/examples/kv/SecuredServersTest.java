@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.Await;
 import dev.handover.ProjectFiles;
 import dev.handover.Tier;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.harness.Program;
 import dev.handover.netty.TlsOptions;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import dev.handover.NodeId;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.ArchiveStores;
-import dev.handover.archive.internal.reader.Restore;
+import dev.handover.archive.Restore;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;

@@ -7,7 +7,7 @@ import org.apache.zookeeper.data.Id;
 
 /** Reads, writes and judges the access lists of znodes. */
 public final class AccessLists {
-    private static final String PERMISSIONS = "rwcda";
+    private static final String PERMISSIONS = "rwcda"; // in the order of ZooKeeper's bits
 
     private AccessLists() {}
 

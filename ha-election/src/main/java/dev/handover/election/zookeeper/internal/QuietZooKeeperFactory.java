@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
 public final class QuietZooKeeperFactory implements ZookeeperFactory {
     private @Nullable Servers last;
 
-    /** Creates a factory for one client. */
-    public QuietZooKeeperFactory() {}
-
     @Override
     public ZooKeeper newZooKeeper(String connectString, int sessionTimeout, Watcher watcher, boolean canBeReadOnly)
             throws IOException {

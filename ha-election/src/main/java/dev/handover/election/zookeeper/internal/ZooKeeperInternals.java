@@ -2,9 +2,19 @@ package dev.handover.election.zookeeper.internal;
 
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** What Spring and {@code ha-admin} need of a {@code ZooKeeperConfigurationStore} beyond its public API. Any thread. */
 public interface ZooKeeperInternals {
+    /** Where the name of a store's cluster comes from. It decides which other applications may share the cluster. */
+    final class ClusterNaming {
+        /** Whether the cluster has the application's name, which the user has not chosen for it. */
+        public boolean isNamedByApplication;
+
+        /** The namespace of the Curator client whose settings were copied; null without such a client. */
+        public @Nullable String namespace;
+    }
+
     /** Claims the cluster for the namespace of the Curator client. Returns the refusal, or an empty text. */
     CompletableFuture<String> claimNamespace();
 

@@ -13,6 +13,7 @@ import dev.handover.replication.protocol.internal.Message;
 import dev.handover.replication.protocol.internal.Proposal;
 import dev.handover.replication.protocol.internal.ProtocolOptions;
 import dev.handover.replication.protocol.internal.RecoveredReplica;
+import dev.handover.replication.protocol.internal.TestOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -67,8 +68,7 @@ final class World {
             ids[i] = new ReplicaId(NodeId.of(String.valueOf((char) ('a' + i))), new UUID(0xAL << 60 | i, 1));
         }
         automaton = new Automaton(
-                ProtocolOptions.defaults()
-                        .withDetection(Duration.ofMillis(100), Duration.ofMillis(300))
+                TestOptions.withDetection(ProtocolOptions.defaults(), Duration.ofMillis(100), Duration.ofMillis(300))
                         .withMinInSync(minInSync),
                 spare,
                 comparing);

@@ -5,6 +5,7 @@ import dev.handover.NodeId;
 import dev.handover.replication.protocol.internal.Beats;
 import dev.handover.replication.protocol.internal.CoreSettings;
 import dev.handover.replication.protocol.internal.Event;
+import dev.handover.replication.protocol.internal.FailureDetector;
 import dev.handover.replication.protocol.internal.Message;
 import dev.handover.replication.protocol.internal.ProtocolOptions;
 import dev.handover.replication.protocol.internal.ReplicaProtocol;
@@ -33,7 +34,10 @@ final class SimBeats {
         int kind = Math.floorMod(sim.seed(), 5);
         used = kind == 0 || kind == 4;
         timeout = options.failureTimeoutNanos() / 2;
-        beats = new Beats(options.heartbeatNanos(), options.failureTimeoutNanos());
+        beats = new Beats(
+                options.heartbeatNanos(),
+                options.failureTimeoutNanos(),
+                new FailureDetector(options.failureTimeoutNanos(), options.failureTimeoutNanos()));
         if (used) {
             new CoreSettings(core).mayRestAfter(kind == 0 ? options.heartbeatNanos() / 4 : options.heartbeatNanos());
         }

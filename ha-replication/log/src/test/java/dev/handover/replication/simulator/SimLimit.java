@@ -31,7 +31,8 @@ final class SimLimit {
     void set(ReplicaLimit limit, SimReplica self, List<SimReplica> all) {
         Map<NodeId, ReplicaLimit.Announced> announced = new TreeMap<>();
         for (SimReplica replica : all) {
-            announced.put(replica.node(), new ReplicaLimit.Announced(of(replica), "zone " + replica.index() % 2, ""));
+            announced.put(
+                    replica.node(), new ReplicaLimit.Announced(of(replica), "zone " + replica.index() % 2, "", ""));
         }
         limit.set(of(self));
         limit.announced(announced);

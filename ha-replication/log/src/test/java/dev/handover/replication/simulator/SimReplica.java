@@ -10,6 +10,7 @@ import dev.handover.replication.protocol.internal.LogEntry;
 import dev.handover.replication.protocol.internal.Message;
 import dev.handover.replication.protocol.internal.RecoveredReplica;
 import dev.handover.replication.protocol.internal.ReplicaProtocol;
+import dev.handover.replication.protocol.internal.TestOptions;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -125,9 +126,7 @@ final class SimReplica {
         release.boot(boot);
         RecoveredReplica recovered = disk.open();
         core = new ReplicaProtocol(
-                sim.parameters
-                        .optionsOfAProcess(sim.dice)
-                        .withFeatureLevel(release.featureLevel())
+                TestOptions.withFeatureLevel(sim.parameters.optionsOfAProcess(sim.dice), release.featureLevel())
                         .withLearner(isLearner()),
                 id,
                 recovered,

@@ -1,10 +1,10 @@
 package dev.handover.archive.rehearsal;
 
 import dev.handover.replication.Command;
+import dev.handover.replication.InPlaceStateMachine;
 import dev.handover.replication.Outbox;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.StateSnapshot;
-import dev.handover.replication.internal.InPlaceStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

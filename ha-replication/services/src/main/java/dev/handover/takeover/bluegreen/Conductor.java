@@ -10,7 +10,7 @@ import dev.handover.event.EventBus;
 import dev.handover.event.HaEvent;
 import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.GroupStatus;
-import dev.handover.replication.recovery.internal.FirstEpoch;
+import dev.handover.replication.recovery.internal.FirstEpochs;
 import dev.handover.takeover.bluegreen.SwitchCore.Decision;
 import java.time.Duration;
 import java.time.Instant;
@@ -257,7 +257,7 @@ final class Conductor {
      * the clock; otherwise null. The store may have gone back while no instance ran, and lost higher generations.
      */
     static @Nullable SwitchRecord afterRestart(SwitchRecord old, long epoch, Instant now) {
-        long byClock = FirstEpoch.floor(now);
+        long byClock = FirstEpochs.floor(now);
         boolean isRestart = byClock > RECENT_EPOCHS && Math.abs(byClock - epoch) < RECENT_EPOCHS;
         return isRestart && epoch - old.generation() > ORDINARY_EPOCHS
                 ? new SwitchRecord(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.replication.recovery.internal.FirstEpoch;
+import dev.handover.replication.recovery.internal.FirstEpochs;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
@@ -14,7 +14,7 @@ class GenerationTest {
     @Test
     void shouldRaiseTheGenerationOnceAfterARestartOfAllInstances() {
         Instant now = Instant.parse("2027-01-04T08:00:00Z");
-        long epoch = FirstEpoch.floor(now);
+        long epoch = FirstEpochs.floor(now);
         SwitchRecord old = SwitchRecord.first(List.of(GroupId.of("g")), "blue", NodeId.of("a"), new UUID(0, 0));
 
         SwitchRecord raised = Conductor.afterRestart(old, epoch, now.plusSeconds(30));

@@ -70,11 +70,6 @@ public final class Simulator implements AutoCloseable {
         watchdog = new Watchdog(seed, this::steps, () -> current, test);
     }
 
-    /** Returns the seed. */
-    public long seed() {
-        return seed;
-    }
-
     /** Returns the process for everything that belongs to no node. Its clocks are exact. */
     public SimulatedProcess world() {
         return world;

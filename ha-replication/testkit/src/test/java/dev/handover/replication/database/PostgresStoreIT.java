@@ -253,7 +253,8 @@ class PostgresStoreIT {
 
         @Test
         void shouldFoundNoSecondClusterBesideTheTablesOfAnEarlierRelease() throws Exception {
-            TestServer.execute(direct, JdbcStoreTable.createTable(Dialect.POSTGRESQL), "CREATE SCHEMA live");
+            TestServer.execute(
+                    direct, JdbcStoreTable.createTable(Dialect.POSTGRESQL, "handover_store"), "CREATE SCHEMA live");
             DatabaseStore earlier = open(direct);
             assertThat(Await.get(count(earlier, "g/orders"))).isEqualTo(1);
             assertThat(upload(archive(direct), "a").get()).isTrue();

@@ -189,8 +189,8 @@ abstract class SqlContracts extends StoreContracts {
             script = new String(in.readAllBytes(), StandardCharsets.UTF_8).replace("\r", "");
         }
         assertThat(script)
-                .contains(JdbcStoreTable.createTable(dialect()) + ";\n")
-                .endsWith(JdbcArchiveTable.createTable(dialect()) + ";\n");
+                .contains(JdbcStoreTable.createTable(dialect(), "handover_store") + ";\n")
+                .endsWith(JdbcArchiveTable.createTable(dialect(), "handover_archive") + ";\n");
 
         TestServer.execute(database(), script.split(";\n"));
 

@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives the starter the beans of this package, and has ha-election check its settings without starting anything. */
 public final class AvailableZooKeeper implements ZooKeeperSupport {
-    /** Called by the {@link java.util.ServiceLoader}. */
-    public AvailableZooKeeper() {}
-
     @Override
     public Class<?> configuration() {
         return ZooKeeperBeans.class;

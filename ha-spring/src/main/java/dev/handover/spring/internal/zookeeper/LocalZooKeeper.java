@@ -1,7 +1,7 @@
 package dev.handover.spring.internal.zookeeper;
 
 import dev.handover.NodeId;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.io.internal.FileSystemRules;
 import dev.handover.io.internal.ProcessLock;
 import dev.handover.logging.internal.Loggers;

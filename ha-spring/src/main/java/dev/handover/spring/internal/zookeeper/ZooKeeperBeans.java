@@ -1,8 +1,8 @@
 package dev.handover.spring.internal.zookeeper;
 
 import dev.handover.election.LeaderElection;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import dev.handover.spring.ZooKeeperConnectionDetails;
 import dev.handover.spring.internal.connection.NamedBundle;
 import dev.handover.spring.internal.connection.TransportTls;

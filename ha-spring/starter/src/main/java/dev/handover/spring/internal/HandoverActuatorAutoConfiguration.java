@@ -83,9 +83,6 @@ import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 @ConditionalOnBean({HandoverProperties.class, HaNode.class})
 @ImportRuntimeHints(HandoverActuatorAutoConfiguration.Hints.class)
 public final class HandoverActuatorAutoConfiguration {
-    /** Called by Spring. */
-    public HandoverActuatorAutoConfiguration() {}
-
     /** Adds the operations page, which is a resource, to native images. */
     static final class Hints implements RuntimeHintsRegistrar {
         @Override

@@ -30,9 +30,6 @@ import org.springframework.context.annotation.Configuration;
         })
 @ConditionalOnSetting(value = "handover.enabled", whenNotSet = true)
 public final class HandoverDependenciesAutoConfiguration {
-    /** Called by Spring. */
-    public HandoverDependenciesAutoConfiguration() {}
-
     @Bean
     Dependencies handoverDependencies(ObjectProvider<HaNode> nodes) {
         HaNode node = nodes.getIfUnique();

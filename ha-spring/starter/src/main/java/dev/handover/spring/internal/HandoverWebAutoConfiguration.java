@@ -41,9 +41,6 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
         value = {"handover.enabled", "handover.web.problem-details"},
         whenNotSet = true)
 public final class HandoverWebAutoConfiguration {
-    /** Called by Spring. */
-    public HandoverWebAutoConfiguration() {}
-
     /** Answers for servlet filters, such as that of the sessions. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(HttpStatus.class)

@@ -9,7 +9,7 @@ import dev.handover.Repetitions;
 import dev.handover.Tier;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.internal.reader.ArchiveVerification;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
 import dev.handover.replication.Consistency;

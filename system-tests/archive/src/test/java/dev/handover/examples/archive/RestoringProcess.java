@@ -1,6 +1,6 @@
 package dev.handover.examples.archive;
 
-import dev.handover.archive.internal.reader.Restore;
+import dev.handover.archive.Restore;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.harness.Child;

@@ -137,8 +137,8 @@ final class LoopbackLog implements ReplicatedLog {
     @Override
     public GroupStatus status() {
         ReplicaId self = new ReplicaId(NodeId.of("a"), LOG_ID);
-        Configuration configuration =
-                new Configuration(new UUID(3, 4), 7, self, List.of(self), 1, 1, new UUID(5, 6), "test");
+        Configuration configuration = new Configuration(
+                new UUID(3, 4), 7, self, List.of(self), 1, 1, new UUID(5, 6), "test", 0, List.of(), 0);
         long at = index.get();
         return new GroupStatus(
                 self,

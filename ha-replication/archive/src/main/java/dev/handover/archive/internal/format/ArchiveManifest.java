@@ -38,10 +38,6 @@ public record ArchiveManifest(
         ArchiveAge age,
         List<OtherHistory> others,
         String otherSite) {
-    public ArchiveManifest(long archivedTo, long keptFrom, List<Item> items, List<Gap> gaps) {
-        this(archivedTo, keptFrom, items, gaps, List.of(), ArchiveAge.NEW, List.of(), "");
-    }
-
     /**
      * Entries that were never archived. The archive continues with a snapshot at {@code last}. The states from
      * {@code first} up to that snapshot cannot be restored.
@@ -116,7 +112,7 @@ public record ArchiveManifest(
             gaps.add(new Gap(in.readLong(), in.readLong(), in.readLong()));
         }
         if (in.available() == 0) { // only builds before preview 2 ended here
-            return new ArchiveManifest(archivedTo, keptFrom, items, gaps);
+            return new ArchiveManifest(archivedTo, keptFrom, items, gaps, List.of(), ArchiveAge.NEW, List.of(), "");
         }
         List<Lost> lost = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {

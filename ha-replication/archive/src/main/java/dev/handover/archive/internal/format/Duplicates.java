@@ -32,7 +32,7 @@ public final class Duplicates {
      * ArchiveHeader#generation generation} is kept. Within a generation, it is the log object with the lower name, and
      * the snapshot with the higher one.
      */
-    static boolean isPreferred(ArchiveName name, int generation, ArchiveName other, int otherGeneration) {
+    private static boolean isPreferred(ArchiveName name, int generation, ArchiveName other, int otherGeneration) {
         if (generation != otherGeneration) {
             return generation > otherGeneration;
         }

@@ -10,15 +10,11 @@ import dev.handover.internal.Environment;
 import dev.handover.replication.storage.internal.SnapshotInfo;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Stores objects of one history. Any thread. */
 public final class ObjectWriter {
-    private static final int FEW_TRIES = 64;
-    private static final int MAX_TRIES = 1 << 16;
-
     private final Environment environment;
     private final ArchiveStore store;
     private final KeyRing keys;
@@ -110,40 +106,14 @@ public final class ObjectWriter {
      * new object to the old one.
      */
     public Stored again(ArchiveName name, ObjectReader object) throws IOException {
-        ArchiveHeader.Encoded header = successor(name, object.header());
+        ArchiveHeader old = object.header();
+        ArchiveHeader.Encoded header = old.renewed(node, environment.randomUuid(), keys.newest(), old.generation() + 1)
+                .encode();
         try (ObjectEncoder encoder =
                 new ObjectEncoder(header, ObjectContent.of(object), keys, CompressionBudget.UNLIMITED)) {
             store.putIfAbsent(header.name().toString(), encoder);
             return new Stored(header.name(), encoder.written());
         }
-    }
-
-    /**
-     * Returns a header that is preferred to the old one. A preferred name is tried first, because earlier releases know
-     * no generations. The id in a name is a hash, so it can only be drawn, and each replacement leaves fewer ids that
-     * are preferred. If none is found, the next generation begins, in which every name is preferred.
-     */
-    private ArchiveHeader.Encoded successor(ArchiveName name, ArchiveHeader old) {
-        ArchiveHeader.Encoded found = draw(name, old, old.generation());
-        return found != null ? found : Objects.requireNonNull(draw(name, old, old.generation() + 1));
-    }
-
-    /**
-     * Returns a header of this generation that is preferred to the old one; null if none was drawn. It is the least
-     * preferred of several candidates, which leaves room for later successors.
-     */
-    private ArchiveHeader.@Nullable Encoded draw(ArchiveName name, ArchiveHeader old, int generation) {
-        ArchiveHeader.Encoded least = null;
-        for (int i = 0; i < FEW_TRIES || least == null && i < MAX_TRIES; i++) {
-            ArchiveHeader.Encoded one = old.renewed(node, environment.randomUuid(), keys.newest(), generation)
-                    .encode();
-            ArchiveName drawn = one.name();
-            if (Duplicates.isPreferred(drawn, generation, name, old.generation())
-                    && (least == null || Duplicates.isPreferred(least.name(), generation, drawn, generation))) {
-                least = one;
-            }
-        }
-        return least;
     }
 
     private Stored store(

@@ -35,7 +35,7 @@ import org.slf4j.Logger;
  * key is given; otherwise only their checksums are compared. Blocks; not thread-safe.
  *
  * <p>The newest objects are known only by their names until the next manifest lists them, about 15 minutes later. If
- * the last one of them is missing, the archive seems to end earlier. To detect that, compare {@link RestoreHistory}
+ * the last one of them is missing, the archive seems to end earlier. To detect that, compare {@code RestoreHistory}
  * with the group.
  */
 public final class ArchiveVerification {

@@ -11,11 +11,11 @@ import java.nio.file.NoSuchFileException;
 import java.util.List;
 
 /** Finds out from the manifests whether an archived group had a second site. Blocks. */
-final class ArchivedSite {
+public final class ArchivedSite {
     private ArchivedSite() {}
 
     /** Returns the nodes of the other site; empty if there was none, or no manifest tells. */
-    static String otherSite(RestoreObjects objects, ArchiveHistory history) throws IOException {
+    public static String otherSite(RestoreObjects objects, ArchiveHistory history) throws IOException {
         List<Stored> manifests = history.manifests();
         for (int i = manifests.size() - 1; i >= 0; i--) {
             Stored manifest = manifests.get(i);

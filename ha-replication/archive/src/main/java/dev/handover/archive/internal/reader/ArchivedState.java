@@ -3,6 +3,7 @@ package dev.handover.archive.internal.reader;
 import dev.handover.GroupId;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
+import dev.handover.archive.RestorePlan;
 import dev.handover.archive.RestoreProgress;
 import dev.handover.archive.RestoreRefusedException;
 import dev.handover.archive.internal.format.ArchiveHistory;

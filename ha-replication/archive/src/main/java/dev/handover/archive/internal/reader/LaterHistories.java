@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * chosen history, or later. Such entries show that two clusters have used the same place. A history that the chosen one
  * continues does not count. Blocks.
  */
-final class LaterHistories {
+public final class LaterHistories {
     private final RestoreObjects objects;
     private final ArchiveHistory chosen;
     private final long chosenMillis;
@@ -28,7 +28,7 @@ final class LaterHistories {
      *
      * @param chosenMillis log time of the state that is restored
      */
-    LaterHistories(RestoreObjects objects, ArchiveHistory chosen, long chosenMillis) {
+    public LaterHistories(RestoreObjects objects, ArchiveHistory chosen, long chosenMillis) {
         this.objects = objects;
         this.chosen = chosen;
         this.chosenMillis = chosenMillis;
@@ -39,7 +39,7 @@ final class LaterHistories {
      *
      * @param isPresent whether the configuration store names the chosen history
      */
-    List<ArchiveHistory> among(List<ArchiveHistory> histories, boolean isPresent) throws IOException {
+    public List<ArchiveHistory> among(List<ArchiveHistory> histories, boolean isPresent) throws IOException {
         List<ArchiveHistory> later = new ArrayList<>();
         for (ArchiveHistory history : histories) {
             if (history != chosen && !history.ranges().isEmpty()) {

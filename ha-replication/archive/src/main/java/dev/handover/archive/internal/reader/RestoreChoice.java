@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * this. Epochs begin again when all of a cluster was deleted, and one that was cut off may still write an older
  * history.
  */
-final class RestoreChoice {
+public final class RestoreChoice {
     private final ArchiveStore store;
     private final Retries retries;
     private final ArchiveKeys keys;
@@ -44,7 +44,7 @@ final class RestoreChoice {
      *     long time is a guess
      * @param present the history that the configuration store names; null if that is not known
      */
-    static List<ArchiveHistory> list(ArchiveStore store, ArchiveKeys keys, GroupId group, @Nullable UUID present)
+    public static List<ArchiveHistory> list(ArchiveStore store, ArchiveKeys keys, GroupId group, @Nullable UUID present)
             throws IOException {
         Retries retries = new Retries(store);
         List<ArchiveHistory> histories = new ArrayList<>();

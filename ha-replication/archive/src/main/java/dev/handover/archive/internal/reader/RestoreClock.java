@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * leader's clock was ahead, the log's time was ahead, too, until the clocks had caught up. Entries of that period seem
  * to be later than they are, and a restore would omit them. Blocks.
  */
-final class RestoreClock {
+public final class RestoreClock {
     /** Synchronised clocks differ by much less than this. */
     private static final long AHEAD_MILLIS = 10_000;
     /** An object that covers a longer time was merged, so it is not known when its entries were archived. */
@@ -42,7 +42,7 @@ final class RestoreClock {
      *
      * @throws RestoreRefusedException if later entries were already archived at that time
      */
-    static void check(RestoreObjects objects, RestorePoint point, Instant time)
+    public static void check(RestoreObjects objects, RestorePoint point, Instant time)
             throws IOException, RestoreRefusedException {
         new RestoreClock(objects, point, time).check();
     }

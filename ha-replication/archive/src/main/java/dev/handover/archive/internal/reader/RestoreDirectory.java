@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * created. The group's directory is moved to its final name when it is complete. The next restore removes what an
  * interrupted one has left.
  */
-final class RestoreDirectory implements Closeable {
+public final class RestoreDirectory implements Closeable {
     private static final String LOCK = "lock";
     private static final String LOG = "log";
     /** Files of a replica that has no data yet. */
@@ -44,7 +44,8 @@ final class RestoreDirectory implements Closeable {
      *
      * @throws RestoreRefusedException if the group already has a directory there, or is being restored there
      */
-    static RestoreDirectory create(Path dataDirectory, GroupId group) throws IOException, RestoreRefusedException {
+    public static RestoreDirectory create(Path dataDirectory, GroupId group)
+            throws IOException, RestoreRefusedException {
         Files.createDirectories(dataDirectory);
         Path data = dataDirectory.toRealPath();
         FileSystemRules.current().checkName(data, group.value());
@@ -67,7 +68,7 @@ final class RestoreDirectory implements Closeable {
         }
     }
 
-    static void checkAbsent(Path target) throws RestoreRefusedException {
+    public static void checkAbsent(Path target) throws RestoreRefusedException {
         if (Files.exists(target) && !isUnused(target)) {
             throw new RestoreRefusedException(
                     target + " exists already, and is not overwritten. If it was restored before,"
@@ -98,17 +99,17 @@ final class RestoreDirectory implements Closeable {
     }
 
     /** Checks the target again, because a node may have started there meanwhile. */
-    void checkAbsent() throws RestoreRefusedException {
+    public void checkAbsent() throws RestoreRefusedException {
         checkAbsent(target);
     }
 
     /** Returns the group's directory while it is being created. */
-    Path group() {
+    public Path group() {
         return group;
     }
 
     /** Moves the directory to its final name, durably. */
-    void complete() throws IOException, RestoreRefusedException {
+    public void complete() throws IOException, RestoreRefusedException {
         checkAbsent(target);
         if (Files.exists(target)) { // it stays, because it may have files of the system
             delete(target.resolve("new"));

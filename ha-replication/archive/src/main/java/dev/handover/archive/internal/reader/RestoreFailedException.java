@@ -3,14 +3,14 @@ package dev.handover.archive.internal.reader;
 import java.io.IOException;
 
 /** Thrown if something in the archive cannot be read and another attempt would not help. */
-final class RestoreFailedException extends IOException {
+public final class RestoreFailedException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    RestoreFailedException(String message) {
+    public RestoreFailedException(String message) {
         super(message);
     }
 
-    RestoreFailedException(String message, Throwable cause) {
+    public RestoreFailedException(String message, Throwable cause) {
         super(message, cause);
     }
 }

@@ -28,7 +28,7 @@ import org.slf4j.Logger;
  * Builds the log of a replica from a snapshot in an archive and the entries after it, under a new history. Blocks; not
  * thread-safe.
  */
-final class RestoreLog {
+public final class RestoreLog {
     private static final Logger LOG = Loggers.of(RestoreLog.class);
     private static final int BATCH_ENTRIES = 4096;
     private static final int BATCH_BYTES = 1 << 20;
@@ -51,7 +51,7 @@ final class RestoreLog {
      * @param lineage the new history
      * @param epoch highest epoch that the replica is to know
      */
-    RestoreLog(RestoreObjects objects, RestoreMeter meter, RestorePoint point, UUID lineage, long epoch) {
+    public RestoreLog(RestoreObjects objects, RestoreMeter meter, RestorePoint point, UUID lineage, long epoch) {
         this.objects = objects;
         this.meter = meter;
         this.point = point;
@@ -60,12 +60,12 @@ final class RestoreLog {
     }
 
     /** Returns the highest feature level that the restored data needs, as far as its snapshot says. */
-    int featureLevel() {
+    public int featureLevel() {
         return featureLevel;
     }
 
     /** Builds the log. It is durable on return. */
-    ReplicaId make(Path directory, GroupId group, NodeId node) throws IOException {
+    public ReplicaId make(Path directory, GroupId group, NodeId node) throws IOException {
         try (SegmentedLog log = SegmentedLog.open(directory, group, node, StorageOptions.defaults())) {
             log.writeSnapshotsAtFullSpeed();
             log.saveState(lineage, epoch);
@@ -82,7 +82,7 @@ final class RestoreLog {
     }
 
     /** Returns how many bytes have to be read for a state, according to the list of objects. */
-    static long bytes(RestorePoint point) {
+    public static long bytes(RestorePoint point) {
         List<Stored> snapshots = snapshots(point);
         Stored snapshot = snapshots.isEmpty() ? null : snapshots.get(0);
         return snapshot == null

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Counts what a restore has read, and reports the progress about twice a second. Not thread-safe. */
-final class RestoreMeter {
+public final class RestoreMeter {
     private static final long EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Environment environment;
@@ -19,7 +19,7 @@ final class RestoreMeter {
     private long bytes;
     private long index;
 
-    RestoreMeter(Environment environment, Consumer<RestoreProgress> listener) {
+    public RestoreMeter(Environment environment, Consumer<RestoreProgress> listener) {
         this.environment = environment;
         this.listener = listener;
         begunNanos = environment.nanoTime();
@@ -35,7 +35,7 @@ final class RestoreMeter {
         index = lastIndex;
     }
 
-    void read(long more) {
+    public void read(long more) {
         bytes += more;
         long now = environment.nanoTime();
         if (now - toldNanos >= EVERY_NANOS) {
@@ -55,7 +55,7 @@ final class RestoreMeter {
         reportProgress(Duration.ZERO);
     }
 
-    Duration elapsed() {
+    public Duration elapsed() {
         return Duration.ofNanos(environment.nanoTime() - begunNanos);
     }
 

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /** Opens objects for a restore. */
-final class RestoreObjects {
+public final class RestoreObjects {
     private final ArchiveStore store;
     private final Retries retries;
     private final ArchiveKeys keys;
@@ -28,7 +28,7 @@ final class RestoreObjects {
      *
      * @param progress receives the number of additional bytes that were read from the store
      */
-    RestoreObjects(ArchiveStore store, ArchiveKeys keys, LongConsumer progress) {
+    public RestoreObjects(ArchiveStore store, ArchiveKeys keys, LongConsumer progress) {
         this.store = store;
         retries = new Retries(store);
         this.keys = keys;
@@ -40,7 +40,7 @@ final class RestoreObjects {
      *
      * @throws RestoreFailedException if its key is missing
      */
-    ObjectReader open(Stored object) throws IOException {
+    public ObjectReader open(Stored object) throws IOException {
         String name = object.name().toString();
         ObjectReader reader = new ObjectReader(object.name(), new Counted(store.get(name), progress), keys.internals());
         String key = reader.header().keyId();
@@ -52,7 +52,7 @@ final class RestoreObjects {
     }
 
     /** Refuses keys that have the right name, and do not decrypt these histories. */
-    void checkKeys(GroupId group, List<ArchiveHistory> histories) throws IOException, RestoreRefusedException {
+    public void checkKeys(GroupId group, List<ArchiveHistory> histories) throws IOException, RestoreRefusedException {
         List<String> wrong = retries.call(() -> KeyCheck.wrong(store, keys.internals(), group, histories));
         if (!wrong.isEmpty()) {
             throw new RestoreRefusedException("the key '" + String.join("', '", wrong)
@@ -68,7 +68,7 @@ final class RestoreObjects {
         return TimeLimitedStore.of(store).environment();
     }
 
-    Retries retries() {
+    public Retries retries() {
         return retries;
     }
 

@@ -23,17 +23,17 @@ import org.jspecify.annotations.Nullable;
  * @param timeMillis log time of the entry
  * @param replayed whether the entry itself is to be read from the log, even if a snapshot has the same state
  */
-record RestorePoint(ArchiveHistory history, long index, long timeMillis, boolean replayed) {
+public record RestorePoint(ArchiveHistory history, long index, long timeMillis, boolean replayed) {
     RestorePoint(ArchiveHistory history, long index, long timeMillis) {
         this(history, index, timeMillis, false);
     }
 
-    RestorePoint replayed(boolean value) {
+    public RestorePoint replayed(boolean value) {
         return new RestorePoint(history, index, timeMillis, value);
     }
 
     /** Reads the epoch of the entry. */
-    long epoch(RestoreObjects objects) throws IOException {
+    public long epoch(RestoreObjects objects) throws IOException {
         Stored snapshot = history.snapshots().get(index);
         if (snapshot != null && history.cover(index, index).isEmpty()) {
             try (ObjectReader in = objects.open(snapshot)) {
@@ -48,7 +48,7 @@ record RestorePoint(ArchiveHistory history, long index, long timeMillis, boolean
     }
 
     /** The requested state. At most one of index and time is given; neither means the newest state. */
-    record Wanted(@Nullable UUID lineage, @Nullable Long index, @Nullable Instant time) {}
+    public record Wanted(@Nullable UUID lineage, @Nullable Long index, @Nullable Instant time) {}
 
     /**
      * Finds the requested state.
@@ -56,7 +56,8 @@ record RestorePoint(ArchiveHistory history, long index, long timeMillis, boolean
      * @param histories all histories of the group, newest first
      * @throws RestoreRefusedException if the state is not in the archive; the message lists the states that are
      */
-    static RestorePoint find(RestoreObjects objects, GroupId group, List<ArchiveHistory> histories, Wanted wanted)
+    public static RestorePoint find(
+            RestoreObjects objects, GroupId group, List<ArchiveHistory> histories, Wanted wanted)
             throws IOException, RestoreRefusedException {
         List<ArchiveHistory> restorable =
                 histories.stream().filter(one -> !one.ranges().isEmpty()).toList();
@@ -246,7 +247,7 @@ record RestorePoint(ArchiveHistory history, long index, long timeMillis, boolean
     }
 
     /** Describes the restorable states of a history for messages. */
-    static String described(ArchiveHistory history) {
+    public static String described(ArchiveHistory history) {
         return history.ranges().stream()
                         .map(range -> "entries " + range.from() + " to " + range.to() + " ("
                                 + Instant.ofEpochMilli(range.fromMillis()) + " to "

@@ -27,12 +27,12 @@ public final class Retries {
     private final Environment environment;
 
     /** Creates the retries for a store, which waits in that store's environment. */
-    Retries(ArchiveStore store) {
+    public Retries(ArchiveStore store) {
         environment = Environment.ofHolder(store);
     }
 
     /** Repeats a request if the store fails. Damaged, missing and encrypted objects are not retried. */
-    <T> T call(Request<T> request) throws IOException {
+    public <T> T call(Request<T> request) throws IOException {
         for (int failures = 1; ; failures++) {
             try {
                 return request.send();

@@ -7,9 +7,6 @@ import java.io.IOException;
 
 /** Opens {@code s3://bucket/prefix} for {@link dev.handover.archive.ArchiveStores}. */
 public final class S3StoreProvider implements ArchiveStoreProvider {
-    /** Called by the service loader. */
-    public S3StoreProvider() {}
-
     @Override
     public String scheme() {
         return "s3";

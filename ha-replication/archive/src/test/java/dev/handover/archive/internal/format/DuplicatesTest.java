@@ -152,7 +152,6 @@ class DuplicatesTest {
         assertSound(keys(1));
     }
 
-    /** The preferred names of a generation are used up after at most about 100 rotations. */
     @ParameterizedTest
     @EnumSource(names = {"LOG", "SNAPSHOT"})
     @Tag(Tier.SYSTEM)
@@ -166,7 +165,7 @@ class DuplicatesTest {
         assertSound(keys(200, 199, 198));
     }
 
-    /** Returns two headers. The first one has the name that earlier releases keep, and generation 0. */
+    /** Returns two headers. The first one has the preferred name, and generation 0. */
     private List<ArchiveHeader.Encoded> pair(Kind kind, int generationOfSecond) {
         ArchiveHeader.Encoded first = header(kind, 1, 0);
         ArchiveHeader.Encoded second = Stream.iterate(2, nonce -> nonce + 1)

@@ -189,7 +189,10 @@ public final class RestoreTestArchive implements ArchiveStore {
                 .toList();
         long last = stored.stream().mapToLong(one -> one.name().last()).max().orElse(0);
         return remember(writer.manifest(
-                number, epoch(last), time(last), new ArchiveManifest(last, keptFrom, items, List.of(gaps))));
+                number,
+                epoch(last),
+                time(last),
+                new ArchiveManifest(last, keptFrom, items, List.of(gaps), List.of(), ArchiveAge.NEW, List.of(), "")));
     }
 
     /** One that says for how long the history has been archived, after merging has left only what is stored now. */

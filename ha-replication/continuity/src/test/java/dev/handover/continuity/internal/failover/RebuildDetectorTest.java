@@ -35,7 +35,7 @@ class RebuildDetectorTest {
             replicas.add(new ReplicaId(B, new UUID(0, log)));
         }
         Configuration configuration =
-                new Configuration(LINEAGE, epoch++, leader, replicas, 1, 1, new UUID(0, epoch), "", 0, List.of());
+                new Configuration(LINEAGE, epoch++, leader, replicas, 1, 1, new UUID(0, epoch), "", 0, List.of(), 0);
         return rebuilds.changed(
                 new HaEvent.ConfigurationChanged(Instant.EPOCH, A, GROUP, configuration), nanos(second));
     }
@@ -67,7 +67,17 @@ class RebuildDetectorTest {
         for (long turn = 1; turn <= 2; turn++) {
             ReplicaId other = new ReplicaId(NodeId.OTHER_SITE, new UUID(0, turn));
             Configuration following = new Configuration(
-                    LINEAGE, turn * Configuration.EPOCHS_PER_TURN, other, List.of(other), 1, 1, new UUID(0, turn), "");
+                    LINEAGE,
+                    turn * Configuration.EPOCHS_PER_TURN,
+                    other,
+                    List.of(other),
+                    1,
+                    1,
+                    new UUID(0, turn),
+                    "",
+                    0,
+                    List.of(),
+                    0);
             assertThat(rebuilds.changed(new HaEvent.ConfigurationChanged(Instant.EPOCH, A, GROUP, following), turn))
                     .isEmpty();
         }

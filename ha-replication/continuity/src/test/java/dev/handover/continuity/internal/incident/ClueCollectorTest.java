@@ -28,7 +28,17 @@ class ClueCollectorTest {
                         "state machine stands still", Cause.FAULT)
                 .forEach((complaint, cause) -> {
                     Configuration next = new Configuration(
-                            id, 2, b, List.of(b), 1, 1, id, "transfer from a/0000abcd: the own " + complaint);
+                            id,
+                            2,
+                            b,
+                            List.of(b),
+                            1,
+                            1,
+                            id,
+                            "transfer from a/0000abcd: the own " + complaint,
+                            0,
+                            List.of(),
+                            0);
                     ClueCollector clues = new ClueCollector(b.node());
                     clues.happened(new HaEvent.ConfigurationChanged(at, b.node(), GroupId.of("g"), next), b.node());
                     assertThat(clues.between(at, at)).extracting(Clue::cause).containsExactly(cause);

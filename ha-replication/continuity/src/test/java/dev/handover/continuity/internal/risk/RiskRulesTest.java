@@ -84,8 +84,9 @@ class RiskRulesTest {
         List<ReplicaId> inSync = members.keySet().stream()
                 .map(node -> new ReplicaId(node, new UUID(0, 0)))
                 .toList();
-        Configuration configuration =
-                new Configuration(new UUID(0, 0), 1, inSync.get(0), inSync, 1, 1, new UUID(0, 0), "").withSpare(spare);
+        Configuration configuration = new Configuration(
+                        new UUID(0, 0), 1, inSync.get(0), inSync, 1, 1, new UUID(0, 0), "", 0, List.of(), 0)
+                .withSpare(spare);
         ClusterFacts.Stored stored =
                 new ClusterFacts.Stored(profiles, Map.of(GROUP, configuration), servers, ClockComparison.GOOD);
         return RiskRules.of(

@@ -91,11 +91,7 @@ public final class JdbcStoreTable implements StoreTable {
     }
 
     /** Returns the statement that creates the table. */
-    public static String createTable(Dialect dialect) {
-        return createTable(dialect, NAME);
-    }
-
-    private static String createTable(Dialect dialect, String table) {
+    public static String createTable(Dialect dialect, String table) {
         return "CREATE TABLE IF NOT EXISTS " + table + " (\n"
                 + "    cluster_name " + dialect.nameType(256) + " NOT NULL,\n"
                 + "    name " + dialect.nameType(256) + " NOT NULL,\n"

@@ -92,11 +92,6 @@ public final class Beats {
     private final Map<GroupId, Resting> resting = new TreeMap<>();
     private final Map<NodeId, Peer> peers = new TreeMap<>();
 
-    /** Creates an instance without resting groups. */
-    public Beats(long heartbeatNanos, long failureTimeoutNanos) {
-        this(heartbeatNanos, failureTimeoutNanos, new FailureDetector(failureTimeoutNanos, failureTimeoutNanos));
-    }
-
     /** Creates an instance that lets groups rest through the silence that the node's detector explains (R34). */
     public Beats(long heartbeatNanos, long failureTimeoutNanos, FailureDetector detector) {
         this.detector = detector;

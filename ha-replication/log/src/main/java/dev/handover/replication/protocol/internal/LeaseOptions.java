@@ -15,7 +15,7 @@ import java.time.Duration;
  */
 public record LeaseOptions(long periodNanos, double drift, boolean followers) {
     /** No leases. */
-    public static final LeaseOptions OFF = new LeaseOptions(0, 0.1);
+    public static final LeaseOptions OFF = new LeaseOptions(0, 0.1, false);
 
     /** The longest possible grant. */
     static final long LONGEST_NANOS = 60_000_000_000L;
@@ -34,11 +34,6 @@ public record LeaseOptions(long periodNanos, double drift, boolean followers) {
             throw new IllegalArgumentException(
                     "a drift allowance of " + drift + " is not in 0 to 1; 0.1 allows clocks that differ by a tenth");
         }
-    }
-
-    /** Creates settings in which only the leader has a lease. */
-    public LeaseOptions(long periodNanos, double drift) {
-        this(periodNanos, drift, false);
     }
 
     /** Returns for how long a leader relies on a grant with this period. */

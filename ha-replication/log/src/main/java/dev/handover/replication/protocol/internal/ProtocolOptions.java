@@ -81,39 +81,6 @@ public record ProtocolOptions(
         }
     }
 
-    /** Creates settings for a replica that is not a learner, without leases. */
-    public ProtocolOptions(
-            long heartbeatNanos,
-            long failureTimeoutNanos,
-            long casRetryNanos,
-            long drainTimeoutNanos,
-            int minInSync,
-            int featureLevel,
-            int maxAppendBytes,
-            long maxInFlightBytes,
-            long maxUncommittedBytes,
-            long maxUnappliedBytes,
-            long tailBytes,
-            long joinLagEntries,
-            long snapshotMarginEntries) {
-        this(
-                heartbeatNanos,
-                failureTimeoutNanos,
-                casRetryNanos,
-                drainTimeoutNanos,
-                minInSync,
-                featureLevel,
-                false,
-                maxAppendBytes,
-                maxInFlightBytes,
-                maxUncommittedBytes,
-                maxUnappliedBytes,
-                tailBytes,
-                joinLagEntries,
-                snapshotMarginEntries,
-                LeaseOptions.OFF);
-    }
-
     /**
      * Returns how long a member may be silent or make no progress before it is removed (R7). The rest of
      * {@code failureTimeout} is for noticing this and for the compare-and-set.
@@ -142,65 +109,40 @@ public record ProtocolOptions(
                 2_000_000_000L,
                 1,
                 FeatureLevels.SHARED_STATE,
+                false,
                 1 << 20,
                 8L << 20,
                 64L << 20,
                 16L << 20,
                 8L << 20,
                 4096,
-                65_536);
-    }
-
-    /** Returns a copy with other times of failure detection. */
-    public ProtocolOptions withDetection(Duration heartbeat, Duration failureTimeout) {
-        return copy(
-                heartbeat.toNanos(),
-                failureTimeout.toNanos(),
-                minInSync,
-                featureLevel,
-                learner,
-                snapshotMarginEntries,
-                leases);
+                65_536,
+                LeaseOptions.OFF);
     }
 
     /** Returns a copy with another minimum size of the in-sync set, below which a new group refuses writes. */
     public ProtocolOptions withMinInSync(int value) {
-        return copy(heartbeatNanos, failureTimeoutNanos, value, featureLevel, learner, snapshotMarginEntries, leases);
-    }
-
-    /** Returns a copy with another number of entries that stay in the log before the newest snapshot. */
-    public ProtocolOptions withSnapshotMarginEntries(long value) {
-        return copy(heartbeatNanos, failureTimeoutNanos, minInSync, featureLevel, learner, value, leases);
-    }
-
-    /**
-     * Returns a copy with another highest feature level (R20). A level below the newest keeps a group back while some
-     * of its nodes still run an older release.
-     */
-    public ProtocolOptions withFeatureLevel(int value) {
-        return copy(heartbeatNanos, failureTimeoutNanos, minInSync, value, learner, snapshotMarginEntries, leases);
+        return copy(value, learner, leases);
     }
 
     /** Returns a copy for a replica that only follows (R22), or for one that does not. */
     public ProtocolOptions withLearner(boolean value) {
-        return copy(heartbeatNanos, failureTimeoutNanos, minInSync, featureLevel, value, snapshotMarginEntries, leases);
+        return copy(minInSync, value, leases);
     }
 
     /** Returns a copy with these leases for reads. */
     public ProtocolOptions withLeases(LeaseOptions value) {
-        return copy(
-                heartbeatNanos, failureTimeoutNanos, minInSync, featureLevel, learner, snapshotMarginEntries, value);
+        return copy(minInSync, learner, value);
     }
 
-    private ProtocolOptions copy(
-            long heartbeat, long failure, int fewest, int level, boolean follows, long margin, LeaseOptions reads) {
+    private ProtocolOptions copy(int fewest, boolean follows, LeaseOptions reads) {
         return new ProtocolOptions(
-                heartbeat,
-                failure,
+                heartbeatNanos,
+                failureTimeoutNanos,
                 casRetryNanos,
                 drainTimeoutNanos,
                 fewest,
-                level,
+                featureLevel,
                 follows,
                 maxAppendBytes,
                 maxInFlightBytes,
@@ -208,7 +150,7 @@ public record ProtocolOptions(
                 maxUnappliedBytes,
                 tailBytes,
                 joinLagEntries,
-                margin,
+                snapshotMarginEntries,
                 reads);
     }
 }

@@ -54,7 +54,9 @@ public final class Rehearsal {
         tickNanos = Math.max(1, options.heartbeatNanos() / 4);
         List<ReplicaId> all = List.of(replica("a"), replica("b"), replica("c"));
         stored = new VersionedConfiguration(
-                new Configuration(LINEAGE, 1, all.get(0), all, 1, 1, new UUID(2, 0), "rehearsal").withSpare(spare), 0);
+                new Configuration(LINEAGE, 1, all.get(0), all, 1, 1, new UUID(2, 0), "rehearsal", 0, List.of(), 0)
+                        .withSpare(spare),
+                0);
         for (ReplicaId id : all) {
             RecoveredReplica recovered = new RecoveredReplica(LINEAGE, 1, 2, 0, List.of(), 0);
             ReplicaSetup setup = ReplicaSetup.plain(spare == 0 ? SpareSetting.Wish.NEVER : SpareSetting.Wish.ALWAYS);

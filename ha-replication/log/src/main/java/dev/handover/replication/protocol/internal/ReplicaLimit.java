@@ -26,15 +26,10 @@ public final class ReplicaLimit {
      * @param machine equal for containers on one machine, which may have different hosts
      * @param host empty if it is unknown
      */
-    public record Announced(int replicas, String zone, String machine, String host) {
-        /** Creates the announcement of a node whose machine is known only by its host. */
-        public Announced(int replicas, String zone, String host) {
-            this(replicas, zone, host, host);
-        }
-    }
+    public record Announced(int replicas, String zone, String machine, String host) {}
 
     /** The announcement of a node may arrive after its connection. Until then, the node asks for no further member. */
-    private static final Announced UNKNOWN = new Announced(1, "", "");
+    private static final Announced UNKNOWN = new Announced(1, "", "", "");
 
     final MemberExchange exchange = new MemberExchange();
 

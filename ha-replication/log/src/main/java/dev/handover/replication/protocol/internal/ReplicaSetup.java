@@ -25,24 +25,14 @@ public record ReplicaSetup(
         PreferredMoves moves,
         boolean isElection,
         @Nullable FailureDetector detector) {
-
-    /** Creates the setup of a replica that is not that of an election. */
-    public ReplicaSetup(
-            long restAfterNanos,
-            boolean watchesApplier,
-            Durability durability,
-            SpareSetting.Wish spare,
-            int replicas,
-            PreferredMoves moves) {
-        this(restAfterNanos, watchesApplier, durability, spare, replicas, moves, false, null);
-    }
     /** Returns the setup of a durable replica that never rests, and whose commits wait for all replicas. */
     public static ReplicaSetup plain() {
         return plain(SpareSetting.Wish.NEVER);
     }
 
     static ReplicaSetup plain(SpareSetting.Wish spare) {
-        return new ReplicaSetup(Long.MAX_VALUE, false, Durability.DISK, spare, ReplicaLimit.NONE, new PreferredMoves());
+        return new ReplicaSetup(
+                Long.MAX_VALUE, false, Durability.DISK, spare, ReplicaLimit.NONE, new PreferredMoves(), false, null);
     }
 
     void applyTo(ReplicaState state) {

@@ -119,6 +119,8 @@ final class Startup {
                         Math.min(state.options.featureLevel(), FeatureLevels.NEWEST),
                         state.recordsLease() ? ElectionIds.tagged(state.ids.get()) : state.ids.get(),
                         "new group",
-                        state.options.leases().periodNanos()));
+                        state.options.leases().periodNanos(),
+                        List.of(),
+                        0));
     }
 }

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -172,7 +173,7 @@ public record CommitQuestion(UUID id, GroupId group) {
                 .filter(at -> at.isBefore(answer.at()))
                 .orElse(answer.at());
         return new CommittedPosition(
-                answer.lineage(), answer.configurationEpoch(), answer.index(), answer.epoch(), latest);
+                answer.lineage(), answer.configurationEpoch(), answer.index(), answer.epoch(), latest, "", Map.of());
     }
 
     private static Optional<CommittedPosition> noted(ConfigurationStore store, GroupId group, Duration timeout)

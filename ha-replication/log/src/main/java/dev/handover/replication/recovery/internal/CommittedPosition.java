@@ -60,11 +60,6 @@ public record CommittedPosition(
         held = Collections.unmodifiableMap(new TreeMap<>(held));
     }
 
-    /** Creates a position of a leader whose address is not known. */
-    public CommittedPosition(UUID lineage, long configurationEpoch, long index, long epoch, Instant at) {
-        this(lineage, configurationEpoch, index, epoch, at, "", Map.of());
-    }
-
     /** Returns the name of a group's record. */
     public static String recordName(GroupId group) {
         return "committed:" + group;

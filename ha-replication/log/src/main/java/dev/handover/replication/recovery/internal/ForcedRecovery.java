@@ -11,8 +11,9 @@ import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.internal.FeatureLevels;
 import dev.handover.replication.protocol.internal.RebuildAdvice;
 import dev.handover.replication.protocol.internal.SpareSetting;
+import dev.handover.replication.recovery.FirstEpoch;
 import dev.handover.replication.recovery.RecoveryRefusedException;
-import dev.handover.replication.recovery.internal.FirstEpoch.Missing;
+import dev.handover.replication.recovery.internal.FirstEpochs.Missing;
 import dev.handover.replication.register.internal.GroupKind;
 import dev.handover.replication.storage.internal.OfflineLog;
 import dev.handover.replication.storage.internal.SnapshotInfo;
@@ -436,7 +437,7 @@ public final class ForcedRecovery implements Closeable {
         Missing missing = otherSiteMayHaveLed
                 ? Missing.TURNS
                 : storeWasLost || stored < knownEpoch ? Missing.EPOCHS : Missing.NOTHING;
-        return FirstEpoch.after(knownEpoch, missing, now);
+        return FirstEpochs.after(knownEpoch, missing, now);
     }
 
     /** Returns the group, whose name the operator must confirm. */
@@ -510,7 +511,9 @@ public final class ForcedRecovery implements Closeable {
                 featureLevel(base),
                 environment.randomUuid(),
                 Configuration.FORCED_RECOVERY + ": " + loss(),
-                base == null ? 0 : base.leaseNanos());
+                base == null ? 0 : base.leaseNanos(),
+                List.of(),
+                0);
         int version = found == null || restored ? ConfigurationStore.NOT_EXISTING : found.version();
         if (found != null && restored) { // boot records can only be removed together with the configuration
             // If the process ends before the new one is stored, the note keeps the epoch and lets a second run finish.

@@ -5,8 +5,9 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.internal.Environment;
+import dev.handover.replication.recovery.FirstEpoch;
 import dev.handover.replication.recovery.RecoveryRefusedException;
-import dev.handover.replication.recovery.internal.FirstEpoch.Missing;
+import dev.handover.replication.recovery.internal.FirstEpochs.Missing;
 import dev.handover.replication.register.internal.GroupKind;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -104,12 +105,7 @@ public final class GroupRemoval {
      * @throws RecoveryRefusedException if there is no higher one
      */
     public FirstEpoch firstEpoch() throws RecoveryRefusedException {
-        return FirstEpoch.after(knownEpoch, otherSiteWasLost ? Missing.TURNS : Missing.NOTHING, now);
-    }
-
-    /** Returns the group, whose name the operator must confirm. */
-    public GroupId group() {
-        return group;
+        return FirstEpochs.after(knownEpoch, otherSiteWasLost ? Missing.TURNS : Missing.NOTHING, now);
     }
 
     /** Returns what will be lost, in words. */

@@ -4,8 +4,9 @@ import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.internal.Environment;
+import dev.handover.replication.recovery.FirstEpoch;
 import dev.handover.replication.recovery.RecoveryRefusedException;
-import dev.handover.replication.recovery.internal.FirstEpoch.Missing;
+import dev.handover.replication.recovery.internal.FirstEpochs.Missing;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +43,7 @@ public final class GroupRenewal {
      */
     public FirstEpoch firstEpoch(long known, boolean storeIsOld, boolean otherSiteWasLost)
             throws RecoveryRefusedException {
-        return FirstEpoch.after(
+        return FirstEpochs.after(
                 Math.max(known, RemovalNote.epoch(environment, store, group, timeout)),
                 otherSiteWasLost ? Missing.TURNS : storeIsOld ? Missing.EPOCHS : Missing.NOTHING,
                 environment.now());

@@ -9,8 +9,9 @@ import dev.handover.coordination.Member;
 import dev.handover.coordination.VersionedConfiguration;
 import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.internal.FeatureLevels;
+import dev.handover.replication.recovery.FirstEpoch;
 import dev.handover.replication.recovery.RecoveryRefusedException;
-import dev.handover.replication.recovery.internal.FirstEpoch.Missing;
+import dev.handover.replication.recovery.internal.FirstEpochs.Missing;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -66,21 +67,8 @@ public final class NewHistory {
     /**
      * Checks that none of the group's nodes is running.
      *
-     * @param store is not closed by this class
      * @param others addresses of the group's nodes. A node that cannot reach the store may still serve, and can only be
      *     found by connecting to it
-     * @param timeout for each answer of the store and each connection
-     * @throws RecoveryRefusedException if a node is running, or the store does not answer
-     */
-    public static NewHistory plan(
-            GroupId group, ConfigurationStore store, List<InetSocketAddress> others, Duration timeout)
-            throws RecoveryRefusedException {
-        return plan(group, store, others, List.of(), timeout);
-    }
-
-    /**
-     * Checks the same, although a process listens at the address of a former leader.
-     *
      * @param stopped addresses at which no node of the group runs any more, whatever listens there
      */
     public static NewHistory plan(
@@ -164,7 +152,7 @@ public final class NewHistory {
                 Math.max(archivedEpoch, committed == null ? 0 : committed.configurationEpoch()),
                 found == null ? RemovalNote.epoch(environment, store, group, timeout) : stored);
         Missing missing = otherSiteWasLost ? Missing.TURNS : stored < known ? Missing.EPOCHS : Missing.NOTHING;
-        return FirstEpoch.after(known, missing, environment.now());
+        return FirstEpochs.after(known, missing, environment.now());
     }
 
     /**
@@ -198,7 +186,9 @@ public final class NewHistory {
                         before == null ? 1 : before.featureLevel()),
                 environment.randomUuid(),
                 Configuration.FORCED_RECOVERY + ": " + loss,
-                before == null ? 0 : before.leaseNanos());
+                before == null ? 0 : before.leaseNanos(),
+                List.of(),
+                0);
         return replace(
                 environment,
                 store,

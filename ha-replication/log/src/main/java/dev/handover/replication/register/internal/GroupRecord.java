@@ -254,7 +254,7 @@ public record GroupRecord(@Nullable VersionedConfiguration stored, Map<ReplicaId
             removed.add(NodeId.of(in.text("removed")));
         }
         return new Configuration(
-                lineage, epoch, leader, inSync, minInSync, featureLevel, nonce, reason, leaseNanos, removed);
+                lineage, epoch, leader, inSync, minInSync, featureLevel, nonce, reason, leaseNanos, removed, 0);
     }
 
     private static void write(ReplicaId replica, ByteWriter out) {

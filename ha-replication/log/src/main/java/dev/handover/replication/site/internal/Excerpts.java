@@ -44,15 +44,10 @@ public final class Excerpts {
     }
 
     /**
-     * Answers a question.
+     * Answers a question with about that many bytes at most, if that is below the limit of all answers.
      *
      * @param report of this replica, which knows everything that its site has committed
      */
-    public SiteMessage answer(NodeId asker, SiteMessage question, Report report, List<String> skipped) {
-        return answer(asker, question, report, skipped, maxBytes);
-    }
-
-    /** Answers a question with about that many bytes at most, if that is below the limit of all answers. */
     public SiteMessage answer(NodeId asker, SiteMessage question, Report report, List<String> skipped, int atMost) {
         int bytes = Math.min(atMost, maxBytes);
         try {

@@ -27,11 +27,6 @@ public record Report(
         this(site, copy, serves, parting, blocked, readableLevel, NO_LIMIT);
     }
 
-    /** Creates the short report that accompanies entries and snapshots. */
-    public Report(Site site, @Nullable Copy copy, boolean serves, long parting) {
-        this(site, copy, serves, parting, false, FeatureLevels.SKIPPED_ENTRIES);
-    }
-
     /**
      * The group's configuration on the node's site.
      *

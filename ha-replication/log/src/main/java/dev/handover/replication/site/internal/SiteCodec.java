@@ -1,5 +1,6 @@
 package dev.handover.replication.site.internal;
 
+import dev.handover.replication.protocol.internal.FeatureLevels;
 import dev.handover.replication.protocol.internal.LogEntry;
 import dev.handover.replication.protocol.internal.SnapshotPosition;
 import dev.handover.replication.site.internal.SiteMessage.Ask;
@@ -172,7 +173,8 @@ public final class SiteCodec {
                 in.getInt(),
                 flag(in) ? uuid(in) : null,
                 flag(in) ? new Turns.End(in.getLong(), in.getLong()) : null);
-        return new Report(site, flag(in) ? copy(in) : null, flag(in), in.getLong());
+        return new Report(
+                site, flag(in) ? copy(in) : null, flag(in), in.getLong(), false, FeatureLevels.SKIPPED_ENTRIES);
     }
 
     private static Report.Copy copy(ByteBuffer in) {

@@ -96,7 +96,18 @@ public final class Turns {
         ReplicaId leader = new ReplicaId(NodeId.OTHER_SITE, otherLineage);
         String reason = "given to the other site at entry " + end.index + " of epoch " + end.epoch;
         long epoch = (of(now.epoch()) + 2) * TURN;
-        return new Configuration(now.lineage(), epoch, leader, List.of(leader), 1, now.featureLevel(), nonce, reason)
+        return new Configuration(
+                        now.lineage(),
+                        epoch,
+                        leader,
+                        List.of(leader),
+                        1,
+                        now.featureLevel(),
+                        nonce,
+                        reason,
+                        0,
+                        List.of(),
+                        0)
                 .withRemoved(now.removed());
     }
 
@@ -118,7 +129,17 @@ public final class Turns {
             UUID lineage, long epoch, Report other, UUID nonce, String reason, List<NodeId> removed) {
         ReplicaId leader = new ReplicaId(NodeId.OTHER_SITE, other.site().lineage());
         return new Configuration(
-                        lineage, epoch, leader, List.of(leader), 1, other.site().featureLevel(), nonce, reason)
+                        lineage,
+                        epoch,
+                        leader,
+                        List.of(leader),
+                        1,
+                        other.site().featureLevel(),
+                        nonce,
+                        reason,
+                        0,
+                        List.of(),
+                        0)
                 .withRemoved(removed);
     }
 
@@ -139,6 +160,7 @@ public final class Turns {
                 nonce,
                 reason,
                 options.leases().periodNanos(),
-                now.removed());
+                now.removed(),
+                0);
     }
 }

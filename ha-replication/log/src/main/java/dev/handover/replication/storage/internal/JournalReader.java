@@ -25,9 +25,6 @@ public final class JournalReader {
     private @Nullable Path last;
     private SoftReference<Map<UUID, HeldBack>> content = new SoftReference<>(Map.of());
 
-    /** Creates a reader that has read nothing yet. */
-    public JournalReader() {}
-
     /**
      * Returns what a journal contains of a log.
      *

@@ -57,7 +57,9 @@ final class SnapshotHeader {
                 given.featureLevel(),
                 given.nonce(),
                 given.reason().substring(0, Math.min(MAX_REASON, given.reason().length())),
-                given.leaseNanos());
+                given.leaseNanos(),
+                List.of(),
+                0);
     }
 
     static ByteBuffer encode(UUID logId, SnapshotInfo info) {
@@ -145,7 +147,9 @@ final class SnapshotHeader {
                 featureLevel,
                 nonce,
                 reason,
-                block.getLong()); // the rest of a block is zero if an early build wrote no lease
+                block.getLong(),
+                List.of(),
+                0); // the rest of a block is zero if an early build wrote no lease
     }
 
     private static String string(ByteBuffer block, int length) {

@@ -45,10 +45,6 @@ final class VoterMonitor {
     private boolean differenceReported;
     private long changedNanos;
 
-    VoterMonitor(Environment environment, NodeId self, List<NodeId> setting, Consumer<Runnable> thread) {
-        this(environment, self, setting, thread, UnaryOperator.identity());
-    }
-
     /** @param withArguments completes the commands in a reason */
     VoterMonitor(
             Environment environment,

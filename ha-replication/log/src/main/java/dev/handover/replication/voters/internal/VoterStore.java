@@ -162,19 +162,7 @@ public final class VoterStore implements ConfigurationStore, Environment.Holder 
                 Environment.of(dataDirectory), self, setting, start, VoterFile.directoryIn(dataDirectory));
     }
 
-    /**
-     * Opens the store for a tool, which never votes.
-     *
-     * @param self a name for the connections
-     * @throws IllegalArgumentException if the setting has no addresses
-     */
-    public static VoterStore of(NodeId self, Voters setting) {
-        return of(self, setting, Environment.SYSTEM);
-    }
-
-    /**
-     * Opens the store like {@link #of(NodeId, Voters)}, for a tool that runs in this environment.
-     */
+    /** Opens the store for a tool, which never votes. The setting must have addresses. */
     public static VoterStore of(NodeId self, Voters setting, Environment environment) {
         if (setting.addresses().isEmpty()) {
             throw new IllegalArgumentException("voters '" + Voters.SELF

@@ -15,8 +15,8 @@ class BeatsTest {
     private static final long BEAT = 50;
     private static final long TIMEOUT = 500;
 
-    private final Beats a = new Beats(BEAT, TIMEOUT);
-    private final Beats b = new Beats(BEAT, TIMEOUT);
+    private final Beats a = new Beats(BEAT, TIMEOUT, new FailureDetector(TIMEOUT, TIMEOUT));
+    private final Beats b = new Beats(BEAT, TIMEOUT, new FailureDetector(TIMEOUT, TIMEOUT));
     private long now = 1_000_000;
     private int lists;
 

@@ -105,7 +105,8 @@ final class CoreBench {
     }
 
     static Configuration configuration(long epoch, ReplicaId leader, ReplicaId... inSync) {
-        return new Configuration(LINEAGE, epoch, leader, List.of(inSync), 1, 1, new UUID(9, epoch), "test");
+        return new Configuration(
+                LINEAGE, epoch, leader, List.of(inSync), 1, 1, new UUID(9, epoch), "test", 0, List.of(), 0);
     }
 
     static VersionedConfiguration stored(Configuration configuration) {

@@ -80,7 +80,8 @@ class ElectionTest {
     @Test
     void shouldRecordItOnceTheSuccessorOfSuchALeaderServes() {
         int level = 2; // so that there is no other reason for a proposal
-        CoreBench bench = replica(B, new Configuration(LINEAGE, 1, A, List.of(A, B), 1, level, new UUID(9, 1), "test"));
+        CoreBench bench = replica(
+                B, new Configuration(LINEAGE, 1, A, List.of(A, B), 1, level, new UUID(9, 1), "test", 0, List.of(), 0));
         bench.step(new Event.PeerRefused(A.node()));
         bench.grantCas();
         bench.step(new Event.StoreConfirmed(LINEAGE, 0, 30_000 * MILLIS, 0, Long.MAX_VALUE, 0));

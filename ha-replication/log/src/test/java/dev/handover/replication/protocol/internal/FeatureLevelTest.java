@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** R20: what is written at a level is written only when everybody can read it. */
 class FeatureLevelTest {
     private static final ProtocolOptions NEW = ProtocolOptions.defaults();
-    private static final ProtocolOptions OLD = NEW.withFeatureLevel(FeatureLevels.FIRST);
+    private static final ProtocolOptions OLD = TestOptions.withFeatureLevel(NEW, FeatureLevels.FIRST);
 
     @Test
     void shouldRaiseTheLevelOnceTheOtherMemberHasSaidThatItCanReadIt() {
@@ -117,7 +117,7 @@ class FeatureLevelTest {
 
     @Test
     void shouldRefuseALevelThatThisReleaseDoesNotKnow() {
-        assertThatThrownBy(() -> NEW.withFeatureLevel(99))
+        assertThatThrownBy(() -> TestOptions.withFeatureLevel(NEW, 99))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("featureLevel 99 is above " + FeatureLevels.HIGHEST);
     }
@@ -205,7 +205,8 @@ class FeatureLevelTest {
     }
 
     private static Configuration atLevel(long epoch, int level, ReplicaId leader, ReplicaId... inSync) {
-        return new Configuration(LINEAGE, epoch, leader, List.of(inSync), 1, level, new UUID(9, epoch), "test");
+        return new Configuration(
+                LINEAGE, epoch, leader, List.of(inSync), 1, level, new UUID(9, epoch), "test", 0, List.of(), 0);
     }
 
     private static CoreBench leaderOfTwo() {

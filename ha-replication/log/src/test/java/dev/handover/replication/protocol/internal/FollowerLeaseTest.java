@@ -97,7 +97,7 @@ class FollowerLeaseTest {
 
     @Test
     void shouldLendNothingWithoutItsOwnSettingOrAfterItsClockHasJumped() {
-        CoreBench plain = leader(OPTIONS.withLeases(new LeaseOptions(PERIOD, 0.25)));
+        CoreBench plain = leader(OPTIONS.withLeases(new LeaseOptions(PERIOD, 0.25, false)));
         CoreBench jumped = leader(OPTIONS);
         jumped.core.step(new Event.ClockTrusted(false));
         for (CoreBench bench : List.of(plain, jumped)) {

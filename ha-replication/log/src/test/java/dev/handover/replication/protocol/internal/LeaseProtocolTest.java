@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
  */
 class LeaseProtocolTest {
     private static final long PERIOD = 1000 * MILLIS;
-    private static final ProtocolOptions LEASED = ProtocolOptions.defaults().withLeases(new LeaseOptions(PERIOD, 0.25));
+    private static final ProtocolOptions LEASED =
+            ProtocolOptions.defaults().withLeases(new LeaseOptions(PERIOD, 0.25, false));
 
     /** A leads with B and C in sync; the group knows of leases, nobody has granted one. */
     private static CoreBench leader() {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** What a leader without another copy does after its process has stood still (R25): events in, effects out. */
 class LongPauseTest {
     private static final ProtocolOptions LEASED =
-            ProtocolOptions.defaults().withLeases(new LeaseOptions(1000 * CoreBench.MILLIS, 0.25));
+            ProtocolOptions.defaults().withLeases(new LeaseOptions(1000 * CoreBench.MILLIS, 0.25, false));
 
     private static long commandOnDisk(CoreBench bench) {
         bench.propose("command");
@@ -88,7 +88,17 @@ class LongPauseTest {
         bench.step(new Event.StoodStill());
         commandOnDisk(bench);
         bench.step(new Event.ConfigurationRead(stored(new Configuration(
-                new UUID(5, 5), 9, CoreBench.B, List.of(CoreBench.B), 1, 1, new UUID(9, 9), "restored"))));
+                new UUID(5, 5),
+                9,
+                CoreBench.B,
+                List.of(CoreBench.B),
+                1,
+                1,
+                new UUID(9, 9),
+                "restored",
+                0,
+                List.of(),
+                0))));
         assertThat(bench.last(Effect.Faulted.class).reason()).contains("history was replaced");
         assertThat(bench.core.status().commitIndex()).isEqualTo(before);
     }

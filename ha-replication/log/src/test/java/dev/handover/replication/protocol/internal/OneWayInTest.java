@@ -12,7 +12,6 @@ class OneWayInTest {
     void shouldOfferOnlyTheStepAndTheStatus() {
         assertThat(Arrays.stream(ReplicaProtocol.class.getMethods())
                         .filter(method -> method.getDeclaringClass() != Object.class)
-                        .filter(method -> !method.isAnnotationPresent(Deprecated.class))
                         .map(Method::getName))
                 .containsExactlyInAnyOrder("step", "status");
     }

@@ -368,7 +368,10 @@ class PreferenceTest {
                     1,
                     1,
                     new UUID(3, time),
-                    "back"))));
+                    "back",
+                    0,
+                    List.of(),
+                    0))));
             bench.persist();
             acknowledges(bench, B);
             assertThat(bench.core.status().role()).isEqualTo(Role.LEADER);

@@ -14,7 +14,8 @@ class RebuildAdviceTest {
     private static final ReplicaId B = new ReplicaId(NodeId.of("b"), new UUID(2, 2));
 
     private static Configuration inSync(ReplicaId... replicas) {
-        return new Configuration(new UUID(7, 7), 3, replicas[0], List.of(replicas), 1, 1, new UUID(8, 8), "test");
+        return new Configuration(
+                new UUID(7, 7), 3, replicas[0], List.of(replicas), 1, 1, new UUID(8, 8), "test", 0, List.of(), 0);
     }
 
     @Test
@@ -31,7 +32,17 @@ class RebuildAdviceTest {
     void shouldKeepTheCopyOfAFollowingSiteUnlessTheOtherSiteServes() {
         ReplicaId other = new ReplicaId(NodeId.OTHER_SITE, new UUID(3, 3));
         Configuration following = new Configuration(
-                new UUID(7, 7), Configuration.EPOCHS_PER_TURN, other, List.of(other), 1, 1, new UUID(8, 8), "test");
+                new UUID(7, 7),
+                Configuration.EPOCHS_PER_TURN,
+                other,
+                List.of(other),
+                1,
+                1,
+                new UUID(8, 8),
+                "test",
+                0,
+                List.of(),
+                0);
         assertThat(RebuildAdvice.of(following, A))
                 .startsWith("If the other site serves the group")
                 .contains("If not, keep this directory");

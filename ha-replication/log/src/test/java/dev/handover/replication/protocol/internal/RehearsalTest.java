@@ -20,7 +20,8 @@ class RehearsalTest {
             assertThat(Rehearsal.takeOver(ProtocolOptions.defaults().withMinInSync(copies), 1))
                     .isEqualTo(8);
         }
-        assertThat(Rehearsal.takeOver(ProtocolOptions.defaults().withLeases(new LeaseOptions(1_000_000_000, 0.1)), 1))
+        assertThat(Rehearsal.takeOver(
+                        ProtocolOptions.defaults().withLeases(new LeaseOptions(1_000_000_000, 0.1, false)), 1))
                 .isEqualTo(8);
     }
 

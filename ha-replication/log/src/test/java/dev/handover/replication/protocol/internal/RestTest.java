@@ -92,7 +92,7 @@ class RestTest {
 
     @Test
     void shouldAskOnlyWhenLeasesAreNoLongerUsed() {
-        LeaseOptions leases = new LeaseOptions(OPTIONS.failureTimeoutNanos(), 0.1);
+        LeaseOptions leases = new LeaseOptions(OPTIONS.failureTimeoutNanos(), 0.1, false);
         CoreBench bench = CoreBench.leaderAlone(OPTIONS.withLeases(leases));
         admitB(bench);
         bench.step(new Event.LeaseUsed());

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /** A log that begins after index 1, snapshots that are taken, sent and installed: events in, effects out. */
 class SnapshotProtocolTest {
-    private static final ProtocolOptions NO_MARGIN = ProtocolOptions.defaults().withSnapshotMarginEntries(0);
+    private static final ProtocolOptions NO_MARGIN =
+            TestOptions.withSnapshotMarginEntries(ProtocolOptions.defaults(), 0);
 
     @Test
     void shouldKnowTheEpochBeforeTheLogsFirstEntryAndNothingBelow() { // "unknown", never "no such entry"
@@ -99,7 +100,7 @@ class SnapshotProtocolTest {
 
     @Test
     void shouldKeepAMarginForFollowersThatAreBehind() {
-        CoreBench bench = leaderAlone(NO_MARGIN.withSnapshotMarginEntries(6), 12);
+        CoreBench bench = leaderAlone(TestOptions.withSnapshotMarginEntries(NO_MARGIN, 6), 12);
         bench.step(new Event.SnapshotTaken(new SnapshotPosition(9, 1, 1), 1));
         bench.step(new Event.SnapshotTaken(new SnapshotPosition(11, 1, 1), 1));
         assertThat(bench.last(Effect.CompactLog.class).firstIndex()).isEqualTo(6);
@@ -107,15 +108,15 @@ class SnapshotProtocolTest {
 
     @Test
     void shouldKeepNoLongerAMarginThanItsBytesAllow() {
-        CoreBench bench = leaderAlone(NO_MARGIN.withSnapshotMarginEntries(6), 12);
+        CoreBench bench = leaderAlone(TestOptions.withSnapshotMarginEntries(NO_MARGIN, 6), 12);
         bench.step(new Event.SnapshotTaken(new SnapshotPosition(9, 1, 1), 1));
         bench.step(new Event.SnapshotTaken(new SnapshotPosition(11, 1, 1), 8));
         assertThat(bench.last(Effect.CompactLog.class).firstIndex()).isEqualTo(8);
-        CoreBench few = leaderAlone(NO_MARGIN.withSnapshotMarginEntries(6), 12);
+        CoreBench few = leaderAlone(TestOptions.withSnapshotMarginEntries(NO_MARGIN, 6), 12);
         few.step(new Event.SnapshotTaken(new SnapshotPosition(9, 1, 1), 1));
         few.step(new Event.SnapshotTaken(new SnapshotPosition(11, 1, 1), 2));
         assertThat(few.last(Effect.CompactLog.class).firstIndex()).isEqualTo(6);
-        CoreBench none = leaderAlone(NO_MARGIN.withSnapshotMarginEntries(6), 12);
+        CoreBench none = leaderAlone(TestOptions.withSnapshotMarginEntries(NO_MARGIN, 6), 12);
         none.step(new Event.SnapshotTaken(new SnapshotPosition(9, 1, 1), 1));
         none.step(new Event.SnapshotTaken(new SnapshotPosition(11, 1, 1), 12));
         assertThat(none.last(Effect.CompactLog.class).firstIndex())

@@ -43,7 +43,7 @@ final class SpareBench {
         }
         ProtocolOptions options = configuration.leaseNanos() == 0
                 ? ProtocolOptions.defaults()
-                : ProtocolOptions.defaults().withLeases(new LeaseOptions(configuration.leaseNanos(), 0.1));
+                : ProtocolOptions.defaults().withLeases(new LeaseOptions(configuration.leaseNanos(), 0.1, false));
         return member(
                 self,
                 configuration,

@@ -80,7 +80,8 @@ class SpareCommitTest {
     @Test
     void shouldNeedAllIfMinInSyncDoes() {
         CoreBench bench =
-                leader(new Configuration(LINEAGE, 5, A, List.of(A, B, C), 3, 1, new UUID(9, 5), "test").withSpare(1));
+                leader(new Configuration(LINEAGE, 5, A, List.of(A, B, C), 3, 1, new UUID(9, 5), "test", 0, List.of(), 0)
+                        .withSpare(1));
         commit(bench, B);
         assertThat(bench.core.status().commitIndex()).isEqualTo(2);
         bench.acknowledge(C);
@@ -188,13 +189,15 @@ class SpareCommitTest {
                 2000 * MILLIS,
                 1,
                 1,
+                false,
                 200,
                 200,
                 1 << 26,
                 1 << 24,
                 1 << 23,
                 4096,
-                0);
+                0,
+                LeaseOptions.OFF);
         RecoveredReplica disk = new RecoveredReplica(LINEAGE, 5, 2, 1, List.of(new EpochStart(1, 1)), 0);
         CoreBench bench = leader(member(A, THREE, disk, narrow));
         for (int round = 1; round <= 25; round++) {

@@ -31,7 +31,17 @@ class TransferTest {
 
     private static VersionedConfiguration ofGroup(CoreBench bench, long epoch, ReplicaId leader, ReplicaId... inSync) {
         return CoreBench.stored(new Configuration(
-                bench.core.status().lineage(), epoch, leader, List.of(inSync), 1, 1, new UUID(8, epoch), "test"));
+                bench.core.status().lineage(),
+                epoch,
+                leader,
+                List.of(inSync),
+                1,
+                1,
+                new UUID(8, epoch),
+                "test",
+                0,
+                List.of(),
+                0));
     }
 
     private static void ask(CoreBench bench, NodeId target) {
@@ -188,8 +198,8 @@ class TransferTest {
     void shouldNotBelieveAnotherHistory() { // R12
         CoreBench bench = CoreBench.member(B, configuration(3, A, A, B), 5);
         bench.persist();
-        Configuration other =
-                new Configuration(new UUID(1, 1), 4, B, List.of(A, B), 1, 1, new UUID(2, 2), "another group's");
+        Configuration other = new Configuration(
+                new UUID(1, 1), 4, B, List.of(A, B), 1, 1, new UUID(2, 2), "another group's", 0, List.of(), 0);
         bench.receive(A, new Message.Transferred(stored(other)));
         assertThat(bench.core.status().role()).isEqualTo(Role.FOLLOWER);
         assertThat(bench.core.status().epoch()).isEqualTo(3);

@@ -4,8 +4,9 @@ import static dev.handover.Configuration.EPOCHS_PER_TURN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.replication.recovery.FirstEpoch;
 import dev.handover.replication.recovery.RecoveryRefusedException;
-import dev.handover.replication.recovery.internal.FirstEpoch.Missing;
+import dev.handover.replication.recovery.internal.FirstEpochs.Missing;
 import dev.handover.replication.site.internal.Turns;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,11 +32,11 @@ class FirstEpochTest {
     /** All later releases must agree with these values. */
     @Test
     void shouldDeriveTheFloorFromTheClockAndSaySo() throws Exception {
-        FirstEpoch first = FirstEpoch.after(7, Missing.EPOCHS, NOW);
+        FirstEpoch first = FirstEpochs.after(7, Missing.EPOCHS, NOW);
         assertThat(first.epoch()).isEqualTo(63_072_000);
         assertThat(first.displacesOtherSite()).isFalse();
         assertThat(first.explanation()).contains("63072000", "known epoch is 7", "clock (2027-01-01T00:00:00Z)");
-        assertThat(FirstEpoch.after(7, Missing.TURNS, NOW).epoch()).isEqualTo(leading(126, 72_000));
+        assertThat(FirstEpochs.after(7, Missing.TURNS, NOW).epoch()).isEqualTo(leading(126, 72_000));
     }
 
     /** Also a store that seems complete may be an old copy. */
@@ -52,7 +53,8 @@ class FirstEpochTest {
                 copies.add(highest);
                 highest += random.nextInt(seconds - 500);
                 long copy = copies.get(random.nextInt(copies.size()));
-                FirstEpoch first = FirstEpoch.after(copy, random.nextBoolean() ? Missing.EPOCHS : Missing.NOTHING, now);
+                FirstEpoch first =
+                        FirstEpochs.after(copy, random.nextBoolean() ? Missing.EPOCHS : Missing.NOTHING, now);
                 assertAbove(first, highest);
                 assertThat(Turns.of(first.epoch())).isZero();
                 highest = first.epoch();
@@ -64,8 +66,8 @@ class FirstEpochTest {
     void shouldExceedTheHistoryThatTheSameCopyHasBegunSecondsAgo() throws Exception {
         for (long copy : new long[] {3, leading(1, 3)}) {
             for (Missing missing : List.of(Missing.EPOCHS, Missing.TURNS)) {
-                long before = FirstEpoch.after(copy, missing, NOW).epoch();
-                assertAbove(FirstEpoch.after(copy, missing, NOW.plusSeconds(5)), before + 9);
+                long before = FirstEpochs.after(copy, missing, NOW).epoch();
+                assertAbove(FirstEpochs.after(copy, missing, NOW.plusSeconds(5)), before + 9);
             }
         }
     }
@@ -75,23 +77,23 @@ class FirstEpochTest {
         List<Instant> clocks = new ArrayList<>(WRONG);
         clocks.add(NOW.minusSeconds(100 * 86_400));
         for (Instant clock : clocks) {
-            FirstEpoch first = FirstEpoch.after(63_072_000, Missing.EPOCHS, clock);
+            FirstEpoch first = FirstEpochs.after(63_072_000, Missing.EPOCHS, clock);
             assertAbove(first, 64_000_000);
             assertThat(first.displacesOtherSite()).isFalse();
             assertThat(first.explanation()).contains("Warning", "only a margin");
-            assertAbove(FirstEpoch.after(leading(126, 0), Missing.TURNS, clock), leading(135, 0));
+            assertAbove(FirstEpochs.after(leading(126, 0), Missing.TURNS, clock), leading(135, 0));
         }
     }
 
     @Test
     void shouldStayInItsTurnUnlessTheOtherSiteMayHaveLed() throws Exception {
-        FirstEpoch same = FirstEpoch.after(leading(2, 5), Missing.NOTHING, NOW);
+        FirstEpoch same = FirstEpochs.after(leading(2, 5), Missing.NOTHING, NOW);
         assertThat(same.epoch()).isEqualTo(leading(2, 6));
         assertThat(same.displacesOtherSite()).isFalse();
         for (FirstEpoch later : List.of(
-                FirstEpoch.after(2, Missing.TURNS, NOW),
-                FirstEpoch.after(leading(2, 5), Missing.EPOCHS, NOW),
-                FirstEpoch.after(3 * EPOCHS_PER_TURN, Missing.NOTHING, NOW))) {
+                FirstEpochs.after(2, Missing.TURNS, NOW),
+                FirstEpochs.after(leading(2, 5), Missing.EPOCHS, NOW),
+                FirstEpochs.after(3 * EPOCHS_PER_TURN, Missing.NOTHING, NOW))) {
             assertAbove(later, leading(100, 0));
             assertThat(later.displacesOtherSite()).isTrue();
         }
@@ -104,11 +106,11 @@ class FirstEpochTest {
         for (long known : new long[] {0, EPOCHS_PER_TURN - 1, leading(1, 1_097_151), leading(Turns.LAST - 2, 9)}) {
             for (Instant clock : clocks) {
                 for (Missing missing : Missing.values()) {
-                    assertAbove(FirstEpoch.after(known, missing, clock), known);
+                    assertAbove(FirstEpochs.after(known, missing, clock), known);
                 }
             }
         }
-        assertThatThrownBy(() -> FirstEpoch.after(leading(Turns.LAST - 1, 0), Missing.TURNS, NOW))
+        assertThatThrownBy(() -> FirstEpochs.after(leading(Turns.LAST - 1, 0), Missing.TURNS, NOW))
                 .isInstanceOf(RecoveryRefusedException.class)
                 .hasMessageContaining("no room");
     }

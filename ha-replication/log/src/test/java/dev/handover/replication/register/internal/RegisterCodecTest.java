@@ -107,7 +107,7 @@ class RegisterCodecTest {
     void shouldKeepTheRecordOfAGroup() {
         ReplicaId replica = new ReplicaId(NodeId.of("a"), STORE);
         Configuration configuration = new Configuration(
-                STORE, 4, replica, List.of(replica), 1, 2, OTHER, "Z\u00fcrich is away", 5, List.of(NodeId.of("c")));
+                STORE, 4, replica, List.of(replica), 1, 2, OTHER, "Z\u00fcrich is away", 5, List.of(NodeId.of("c")), 0);
         GroupRecord group = new GroupRecord(
                 new VersionedConfiguration(configuration, 3), Map.of(replica, new GroupRecord.Boot(5, 4, OTHER)));
         assertThat(GroupRecord.of(group.toBytes())).isEqualTo(group);

@@ -33,7 +33,8 @@ class RestartRulesTest {
     private long notices;
 
     private static Configuration led(UUID lineage, long epoch, ReplicaId leader) {
-        return new Configuration(lineage, epoch, leader, List.of(leader), 1, 1, new UUID(9, epoch), "test");
+        return new Configuration(
+                lineage, epoch, leader, List.of(leader), 1, 1, new UUID(9, epoch), "test", 0, List.of(), 0);
     }
 
     private static Register holding(byte[] content) {

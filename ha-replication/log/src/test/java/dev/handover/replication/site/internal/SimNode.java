@@ -16,6 +16,7 @@ import dev.handover.replication.protocol.internal.ProtocolOptions;
 import dev.handover.replication.protocol.internal.RecoveredReplica;
 import dev.handover.replication.protocol.internal.ReplicaProtocol;
 import dev.handover.replication.protocol.internal.SpareSetting;
+import dev.handover.replication.protocol.internal.TestOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -32,7 +33,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** One simulated node: a real core and a real link, on a disk that loses what is not synced. */
 final class SimNode implements SiteHost {
-    private static final ProtocolOptions OPTIONS = ProtocolOptions.defaults().withSnapshotMarginEntries(10);
+    private static final ProtocolOptions OPTIONS =
+            TestOptions.withSnapshotMarginEntries(ProtocolOptions.defaults(), 10);
 
     final NodeId id;
     final SimSite site;
@@ -369,7 +371,9 @@ final class SimNode implements SiteHost {
     @Override
     public CompletableFuture<SiteMessage> excerpt(NodeId asker, SiteMessage question, Report report) {
         CompletableFuture<SiteMessage> answer = new CompletableFuture<>();
-        later(world.between(0, 3), () -> answer.complete(excerpts.answer(asker, question, report, List.of())));
+        later(
+                world.between(0, 3),
+                () -> answer.complete(excerpts.answer(asker, question, report, List.of(), Integer.MAX_VALUE)));
         return answer;
     }
 

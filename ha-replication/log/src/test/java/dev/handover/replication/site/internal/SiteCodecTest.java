@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.handover.replication.protocol.internal.FeatureLevels;
 import dev.handover.replication.protocol.internal.LogEntry;
 import dev.handover.replication.protocol.internal.SnapshotPosition;
 import dev.handover.replication.storage.internal.SnapshotInfo;
@@ -22,7 +23,9 @@ class SiteCodecTest {
             new Report.Site(true, 3, ID, 2, new UUID(4, 5), new Turns.End(6, 7)),
             new Report.Copy(new UUID(8, 9), 10, 11, 12, 13, true, false, true, 14, 15, 16),
             false,
-            17);
+            17,
+            false,
+            FeatureLevels.SKIPPED_ENTRIES);
 
     static List<SiteMessage> messages() {
         LogEntry entry = new LogEntry(1, 2, 3, LogEntry.Kind.COMMAND, 4, 5, 6, new byte[] {7, 8});

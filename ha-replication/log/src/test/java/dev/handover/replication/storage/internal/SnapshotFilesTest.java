@@ -98,8 +98,8 @@ class SnapshotFilesTest {
     void shouldKeepHeaderAndContentOfEverySize() throws IOException {
         ReplicaId a = new ReplicaId(NodeId.of("a"), new UUID(1, 2));
         ReplicaId b = new ReplicaId(NodeId.of("b"), new UUID(3, 4));
-        Configuration configuration =
-                new Configuration(LINEAGE, 9, b, List.of(a, b), 2, 1, new UUID(5, 6), "x".repeat(5000));
+        Configuration configuration = new Configuration(
+                LINEAGE, 9, b, List.of(a, b), 2, 1, new UUID(5, 6), "x".repeat(5000), 0, List.of(), 0);
         int capacity = SnapshotBlock.CAPACITY;
         int[] sizes = {0, 1, capacity - 1, capacity, capacity + 1, 3 * capacity, LARGE};
         List<SnapshotInfo> taken = new ArrayList<>();

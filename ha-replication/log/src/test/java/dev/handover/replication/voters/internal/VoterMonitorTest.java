@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,8 +29,10 @@ class VoterMonitorTest {
                         .map(node -> new VoterList.Seat(node, UUID.randomUUID()))
                         .toList(),
                 List.of());
-        VoterMonitor same = new VoterMonitor(Environment.SYSTEM, three.get(0), three, Runnable::run);
-        VoterMonitor alone = new VoterMonitor(Environment.SYSTEM, three.get(0), three.subList(0, 1), Runnable::run);
+        VoterMonitor same =
+                new VoterMonitor(Environment.SYSTEM, three.get(0), three, Runnable::run, UnaryOperator.identity());
+        VoterMonitor alone = new VoterMonitor(
+                Environment.SYSTEM, three.get(0), three.subList(0, 1), Runnable::run, UnaryOperator.identity());
 
         same.checkVoters(list, System.nanoTime());
         alone.checkVoters(list, System.nanoTime());

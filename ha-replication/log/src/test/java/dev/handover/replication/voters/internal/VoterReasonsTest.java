@@ -10,6 +10,7 @@ import dev.handover.replication.register.internal.VoterList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** The status names the cause for which a voter is missing. */
@@ -24,7 +25,7 @@ class VoterReasonsTest {
             ALL.stream().map(node -> new VoterList.Seat(node, file(node))).toList(),
             List.of());
 
-    private VoterMonitor watch = new VoterMonitor(Environment.SYSTEM, A, ALL, Runnable::run);
+    private VoterMonitor watch = new VoterMonitor(Environment.SYSTEM, A, ALL, Runnable::run, UnaryOperator.identity());
 
     private static UUID file(NodeId node) {
         return new UUID(1, node.value().charAt(0));
@@ -77,7 +78,11 @@ class VoterReasonsTest {
     @Test
     void shouldNotBlameVotersForTheOutdatedListOfATool() {
         watch = new VoterMonitor(
-                Environment.SYSTEM, NodeId.of(NodeId.TOOL + ".1"), List.of(A, B, NodeId.of("x")), Runnable::run);
+                Environment.SYSTEM,
+                NodeId.of(NodeId.TOOL + ".1"),
+                List.of(A, B, NodeId.of("x")),
+                Runnable::run,
+                UnaryOperator.identity());
         hear(A, file(A), LIST, true);
         hear(B, file(B), LIST, false);
         assertThat(status(LIST).missing().get(C)).contains("is not in the list that was given (--voters)");

@@ -65,26 +65,13 @@ public final class AdminClient implements AutoCloseable {
     private record Asked(NodeId node, CompletableFuture<AdminReply> answer) {}
 
     /**
-     * Begins to connect.
-     *
-     * @param transport a transport for this client alone, not started; it is closed with this client, also if this
-     *     constructor throws
-     * @param cluster the same as {@code HaNode.Builder.cluster} on the nodes
-     * @param nodes the nodes that can be asked, with their addresses
-     * @param timeout for connecting, and then for each answer
-     * @throws IOException if the transport cannot listen
-     */
-    public AdminClient(Transport transport, String cluster, Map<NodeId, InetSocketAddress> nodes, Duration timeout)
-            throws IOException {
-        this(transport, cluster, nodes, timeout, null);
-    }
-
-    /**
      * Begins to connect to the nodes of this store. If it is a database or the nodes are disposable, this first reads
      * the secret without which they admit no client. With a database, a node is asked only when it has renewed its row,
      * which shows that the database is not a copy of its own. That takes up to five more seconds with a node that
      * wraps its store.
      *
+     * @param transport not started; it is closed with this client, also if this constructor throws
+     * @param timeout for connecting, and then for each answer
      * @param store not closed with this client; null if the nodes have no secret
      * @throws IOException if the transport cannot listen, or the secret cannot be read
      */

@@ -12,7 +12,7 @@ import dev.handover.replication.internal.writethrough.Inheritance;
 import dev.handover.replication.protocol.internal.ElectionIds;
 import dev.handover.replication.protocol.internal.WriteThroughIds;
 import dev.handover.replication.recovery.internal.CommittedPosition;
-import dev.handover.replication.recovery.internal.FirstEpoch;
+import dev.handover.replication.recovery.internal.FirstEpochs;
 import dev.handover.replication.register.internal.DisposableGroup;
 import dev.handover.replication.register.internal.DisposableGroup.Prefix;
 import dev.handover.replication.register.internal.RestartRules;
@@ -169,7 +169,7 @@ final class ElectionRestart implements Restarter {
         // Nodes that keep the log on disk refuse to connect across lineages, and others archive by lineage.
         Configuration next = new Configuration(
                 record != null ? known.lineage() : environment.randomUuid(),
-                RestartRules.firstEpoch(seen.group(), known.epoch(), FirstEpoch.floor(environment.now())),
+                RestartRules.firstEpoch(seen.group(), known.epoch(), FirstEpochs.floor(environment.now())),
                 replica.self(),
                 List.of(replica.self()),
                 known.minInSync(),
@@ -177,7 +177,8 @@ final class ElectionRestart implements Restarter {
                 ElectionIds.tagged(nonce),
                 seen.group().isClosed() ? DisposableGroup.CONTINUED : "restarted",
                 known.leaseNanos(),
-                known.removed());
+                known.removed(),
+                0);
         reopened = seen.group().isClosed() ? next : null;
         long leaseNanos = replica.guarantees().storeLease().toNanos();
         Prefix origin = new Prefix(known.lineage(), replica.board().commitIndex());

@@ -20,7 +20,7 @@ import dev.handover.replication.protocol.internal.FeatureLevels;
 import dev.handover.replication.protocol.internal.LogEntry;
 import dev.handover.replication.protocol.internal.WriteThroughIds;
 import dev.handover.replication.recovery.internal.CommittedPosition;
-import dev.handover.replication.recovery.internal.FirstEpoch;
+import dev.handover.replication.recovery.internal.FirstEpochs;
 import dev.handover.replication.recovery.internal.SkippedEntries;
 import dev.handover.replication.register.internal.DisposableGroup;
 import dev.handover.replication.register.internal.DisposableGroup.Notice;
@@ -338,8 +338,8 @@ final class RestartAttempt implements Restarter {
         }
 
         Instant restoredTo = isComplete ? null : timeOfData(known, committed);
-        long epoch =
-                RestartRules.firstEpoch(group, Math.max(lostEpoch, known.epoch()), FirstEpoch.floor(environment.now()));
+        long epoch = RestartRules.firstEpoch(
+                group, Math.max(lostEpoch, known.epoch()), FirstEpochs.floor(environment.now()));
         UUID nonce = environment.randomUuid();
         Configuration next = new Configuration(
                 isComplete ? known.lineage() : environment.randomUuid(),
@@ -351,7 +351,8 @@ final class RestartAttempt implements Restarter {
                 isComplete ? WriteThroughIds.nonceAfter(known, epoch, nonce) : nonce,
                 reason(isComplete, group.isClosed(), restoredTo),
                 known.leaseNanos(),
-                known.removed());
+                known.removed(),
+                0);
         if (restoredTo != null) {
             report = new Report(known.lineage(), index, restoredTo, since, cause(seen, lostEpoch));
         }

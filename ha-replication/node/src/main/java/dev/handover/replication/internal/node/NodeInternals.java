@@ -10,8 +10,15 @@ import dev.handover.replication.internal.questions.OpsChannel;
 import dev.handover.replication.internal.releases.Vetoes;
 import dev.handover.replication.internal.runs.JobPort;
 import dev.handover.replication.internal.runs.NodeRuns;
+import dev.handover.replication.internal.threads.Worker;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /** Gives jobs and the other modules of Handover what they need of a node beyond its public API. Any thread. */
@@ -96,5 +103,44 @@ public final class NodeInternals {
     /** Has the node close the part after its jobs have ended. The part closes the registration when it ends. */
     public Registration closeWithNode(AutoCloseable part) {
         return runtime.shutdown().parts().add(part);
+    }
+
+    /** For tests: ends the node as SIGKILL ends a process. It notifies no other node, and syncs nothing. */
+    public void crash() {
+        runtime.shutdown().crash();
+    }
+
+    /**
+     * For tests: holds the threads that run the protocol, write to the disk and run the state machines, as SIGSTOP
+     * does. Returns when all of them are held, and fails after 30 s.
+     *
+     * @return lets the threads continue
+     */
+    public Runnable pause() {
+        Environment environment = runtime.environment();
+        List<Worker> workers = List.of(runtime.loop(), runtime.disk(), runtime.applier());
+        Set<Worker> held = ConcurrentHashMap.newKeySet();
+        CompletableFuture<Boolean> allHeld = new CompletableFuture<>();
+        CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+        for (Worker worker : workers) {
+            worker.tryRun(() -> {
+                held.add(worker);
+                workers.stream().filter(Worker::isCurrentThread).forEach(held::add); // another one may help this one
+                if (held.containsAll(workers)) {
+                    allHeld.complete(true);
+                }
+                environment.join(resumed); // an interrupt takes effect afterwards, as in a paused process
+            });
+        }
+        try {
+            environment.get(allHeld, 30, TimeUnit.SECONDS);
+        } catch (InterruptedException | ExecutionException | TimeoutException e) {
+            resumed.complete(true);
+            if (e instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
+            throw new AssertionError("the threads of node " + runtime.self() + " cannot be paused", e);
+        }
+        return () -> resumed.complete(true);
     }
 }

@@ -1,9 +1,9 @@
 package dev.handover.replication.internal.recover;
 
+import dev.handover.archive.RestoreHistory;
 import dev.handover.archive.internal.cluster.ClusterBackup;
 import dev.handover.archive.internal.cluster.ClusterHistory;
 import dev.handover.archive.internal.cluster.RestoreEntry;
-import dev.handover.archive.internal.reader.RestoreHistory;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -305,7 +305,8 @@ public final class ClusterRecovery {
                 environment.randomUuid(),
                 Configuration.FORCED_RECOVERY + ": from " + plan.source().place() + "; " + plan.loss(),
                 base == null ? 0 : base.leaseNanos(),
-                removed);
+                removed,
+                0);
     }
 
     private void write(

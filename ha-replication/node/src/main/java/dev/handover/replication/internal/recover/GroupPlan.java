@@ -1,7 +1,7 @@
 package dev.handover.replication.internal.recover;
 
 import dev.handover.GroupId;
-import dev.handover.archive.internal.reader.RestoreLoss;
+import dev.handover.archive.RestoreLoss;
 import dev.handover.replication.recovery.internal.CommittedPosition;
 import dev.handover.replication.recovery.internal.Succession;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package dev.handover.replication.internal.recover;
 
 import dev.handover.NodeId;
 import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.internal.reader.Restore;
+import dev.handover.archive.Restore;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package dev.handover.replication.internal.recover;
 
 import dev.handover.Configuration;
 import dev.handover.GroupId;
+import dev.handover.archive.RestoreHistory;
 import dev.handover.archive.RestoreRefusedException;
 import dev.handover.archive.internal.cluster.ClusterBackup;
 import dev.handover.archive.internal.cluster.RestoreEntry;
 import dev.handover.archive.internal.reader.ArchivedState;
-import dev.handover.archive.internal.reader.RestoreHistory;
 import dev.handover.archive.internal.restore.RestoredHistory;
 import dev.handover.archive.internal.restore.WantedState;
 import dev.handover.replication.protocol.internal.SnapshotPosition;

@@ -2,8 +2,8 @@ package dev.handover.replication.internal.recover;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.archive.Restore;
 import dev.handover.archive.RestoreRefusedException;
-import dev.handover.archive.internal.reader.Restore;
 import dev.handover.internal.Environment;
 import dev.handover.io.internal.FileSystemRules;
 import dev.handover.replication.protocol.internal.FeatureLevels;

@@ -1,11 +1,11 @@
 package dev.handover.replication.internal.recover;
 
 import dev.handover.GroupId;
+import dev.handover.archive.RestoreHistory;
 import dev.handover.archive.internal.cluster.ClusterBackup;
 import dev.handover.archive.internal.cluster.ClusterFolder;
 import dev.handover.archive.internal.cluster.ClusterHistory;
 import dev.handover.archive.internal.cluster.RestoreEntry;
-import dev.handover.archive.internal.reader.RestoreHistory;
 import dev.handover.replication.internal.recover.ArchiveOrigin.Kind;
 import dev.handover.replication.internal.recover.RefusalException.Offer;
 import dev.handover.replication.recovery.internal.CommittedPosition;

@@ -32,7 +32,7 @@ final class OtherSiteCopies implements Closeable {
 
     OtherSiteCopies(Transport transport, String cluster, SortedMap<NodeId, InetSocketAddress> nodes)
             throws IOException {
-        client = new AdminClient(transport, cluster, nodes, TIMEOUT);
+        client = new AdminClient(transport, cluster, nodes, TIMEOUT, null);
         answering = new TreeSet<>(nodes.keySet());
     }
 

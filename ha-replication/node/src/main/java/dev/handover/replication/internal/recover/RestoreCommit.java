@@ -52,7 +52,9 @@ final class RestoreCommit {
                 hasSkips ? FeatureLevels.withSkippedEntries(level) : level,
                 environment.randomUuid(),
                 reason,
-                before == null ? 0 : before.leaseNanos());
+                before == null ? 0 : before.leaseNanos(),
+                List.of(),
+                0);
         String name = GroupRecord.name(group);
         Register register = sources.answer(DatabaseRegisters.of(sources.store).read(name));
         byte[] content = RestartRules.restore(

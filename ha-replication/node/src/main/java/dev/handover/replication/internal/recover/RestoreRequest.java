@@ -17,9 +17,4 @@ public record RestoreRequest(
         @Nullable GroupId only, boolean onlyLost, boolean isCopy, boolean isPreview, List<String> clusters) {
     /** The option that sets {@link #isCopy}. */
     public static final String COPY = "--copy";
-
-    /** Returns the request for all groups, from the cluster's own archive. */
-    public static RestoreRequest all(boolean onlyLost) {
-        return new RestoreRequest(null, onlyLost, false, false, List.of());
-    }
 }

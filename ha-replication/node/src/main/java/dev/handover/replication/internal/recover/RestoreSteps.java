@@ -2,15 +2,15 @@ package dev.handover.replication.internal.recover;
 
 import dev.handover.Configuration;
 import dev.handover.GroupId;
+import dev.handover.archive.RestoreHistory;
 import dev.handover.archive.RestoreRefusedException;
 import dev.handover.archive.internal.cluster.RestoreEntry;
 import dev.handover.archive.internal.database.ReplacedStates;
-import dev.handover.archive.internal.reader.RestoreHistory;
 import dev.handover.archive.internal.restore.RestoredHistory;
 import dev.handover.archive.internal.restore.WantedState;
 import dev.handover.replication.internal.recover.RefusalException.Offer;
+import dev.handover.replication.recovery.FirstEpoch;
 import dev.handover.replication.recovery.RecoveryRefusedException;
-import dev.handover.replication.recovery.internal.FirstEpoch;
 import dev.handover.replication.recovery.internal.NewHistory;
 import java.io.IOException;
 import java.time.Instant;

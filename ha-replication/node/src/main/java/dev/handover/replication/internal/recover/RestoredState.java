@@ -1,9 +1,9 @@
 package dev.handover.replication.internal.recover;
 
+import dev.handover.archive.RestoreLoss;
+import dev.handover.archive.RestorePlan;
 import dev.handover.archive.RestoreProgress;
 import dev.handover.archive.internal.reader.ArchivedState;
-import dev.handover.archive.internal.reader.RestoreLoss;
-import dev.handover.archive.internal.reader.RestorePlan;
 import dev.handover.archive.internal.restore.RestoredHistory;
 import dev.handover.replication.protocol.internal.SnapshotPosition;
 import java.io.IOException;

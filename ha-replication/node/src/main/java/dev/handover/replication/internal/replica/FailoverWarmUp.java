@@ -122,7 +122,7 @@ public final class FailoverWarmUp {
     private static void changeRegister() {
         UUID any = new UUID(1, 1);
         ReplicaId only = new ReplicaId(NodeId.of("rehearsal"), any);
-        Configuration first = new Configuration(any, 1, only, List.of(only), 1, 1, any, "rehearsal");
+        Configuration first = new Configuration(any, 1, only, List.of(only), 1, 1, any, "rehearsal", 0, List.of(), 0);
         GroupRecord.compareAndSet(ConfigurationStore.NOT_EXISTING, first).apply(Register.NONE);
     }
 

@@ -176,7 +176,7 @@ public final class LeaderWork {
         }
 
         void start() {
-            runner = new LeaderTaskRunner(name, source, this);
+            runner = new LeaderTaskRunner(name, source, this, LeaderTaskRunner.DEFAULT_FAILURES_BEFORE_HAND_OVER);
         }
 
         @Override

@@ -9,7 +9,7 @@ import dev.handover.replication.protocol.internal.RebuildAdvice;
 import dev.handover.replication.protocol.internal.RecoveredReplica;
 import dev.handover.replication.protocol.internal.RecoveredReplica.EpochStart;
 import dev.handover.replication.recovery.internal.CommittedPosition;
-import dev.handover.replication.recovery.internal.FirstEpoch;
+import dev.handover.replication.recovery.internal.FirstEpochs;
 import dev.handover.replication.recovery.internal.GroupRemoval;
 import dev.handover.replication.recovery.internal.MovedGroup;
 import dev.handover.replication.recovery.internal.Succession;
@@ -80,7 +80,7 @@ final class StartCheck {
                     firstEpoch = replica.guarantees().isElection()
                             ? Math.max(
                                     epoch,
-                                    FirstEpoch.floor(replica.environment().now()))
+                                    FirstEpochs.floor(replica.environment().now()))
                             : epoch;
                     return found;
                 });

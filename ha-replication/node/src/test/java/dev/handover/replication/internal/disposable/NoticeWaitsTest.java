@@ -40,8 +40,8 @@ class NoticeWaitsTest {
 
     private static State state(long nonce, long number, Notice notice) {
         ReplicaId leader = new ReplicaId(NodeId.of("a"), new UUID(0, 1));
-        Configuration led =
-                new Configuration(new UUID(1, 1), 1, leader, List.of(leader), 1, 1, new UUID(9, nonce), "test");
+        Configuration led = new Configuration(
+                new UUID(1, 1), 1, leader, List.of(leader), 1, 1, new UUID(9, nonce), "test", 0, List.of(), 0);
         return new State(
                 new DisposableGroup(new byte[0], SECONDS.toNanos(30), 0, number, notice, 0, null, null),
                 new VersionedConfiguration(led, 0));

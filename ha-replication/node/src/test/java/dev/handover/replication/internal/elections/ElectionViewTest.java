@@ -31,7 +31,7 @@ class ElectionViewTest {
     private static final Entry NOTICED = new Entry(2, LEASE, 7, 0, 0, 0, 0);
 
     private static Configuration configuration(long epoch, ReplicaId leader, UUID nonce) {
-        return new Configuration(new UUID(7, 7), epoch, leader, List.of(leader), 1, 1, nonce, "test");
+        return new Configuration(new UUID(7, 7), epoch, leader, List.of(leader), 1, 1, nonce, "test", 0, List.of(), 0);
     }
 
     private static ElectionView view(Entry entry, Configuration stored) {

@@ -3,6 +3,7 @@ package dev.handover.replication.internal.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Configuration;
+import dev.handover.replication.protocol.internal.FeatureLevels;
 import dev.handover.replication.protocol.internal.RecoveredReplica;
 import dev.handover.replication.site.internal.Report;
 import dev.handover.replication.site.internal.Turns;
@@ -32,11 +33,23 @@ class LeftLogsTest {
     }
 
     private static Report leads(long turn, boolean serves, long parting) {
-        return new Report(new Report.Site(true, leading(turn), ANOTHER, 1, null, null), null, serves, parting);
+        return new Report(
+                new Report.Site(true, leading(turn), ANOTHER, 1, null, null),
+                null,
+                serves,
+                parting,
+                false,
+                FeatureLevels.SKIPPED_ENTRIES);
     }
 
     private static Report follows(long turn, UUID followed) {
-        return new Report(new Report.Site(true, following(turn), new UUID(3, 3), 1, followed, null), null, false, -1);
+        return new Report(
+                new Report.Site(true, following(turn), new UUID(3, 3), 1, followed, null),
+                null,
+                false,
+                -1,
+                false,
+                FeatureLevels.SKIPPED_ENTRIES);
     }
 
     @Test

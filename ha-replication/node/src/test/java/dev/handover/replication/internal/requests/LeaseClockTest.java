@@ -11,7 +11,7 @@ class LeaseClockTest {
     private long nanos = Long.MAX_VALUE - 100 * MILLI; // it wraps
     private long wall = 1_700_000_000_000L;
     private final LeaseClock clock =
-            new LeaseClock(new LeaseOptions(1000 * MILLI, 0.1), () -> nanos, () -> wall); // tolerates 25 ms
+            new LeaseClock(new LeaseOptions(1000 * MILLI, 0.1, false), () -> nanos, () -> wall); // tolerates 25 ms
 
     private void pass(long millis) {
         for (long i = 0; i < millis; i += 5) {

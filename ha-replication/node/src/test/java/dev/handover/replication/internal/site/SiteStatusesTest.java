@@ -6,6 +6,7 @@ import dev.handover.Configuration;
 import dev.handover.NodeId;
 import dev.handover.replication.SiteStatus;
 import dev.handover.replication.SiteStatus.State;
+import dev.handover.replication.protocol.internal.FeatureLevels;
 import dev.handover.replication.site.internal.Report;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,7 +23,13 @@ class SiteStatusesTest {
     }
 
     private static Report leading(long epoch, int level, boolean serves) {
-        return new Report(new Report.Site(false, epoch, HOME, level, null, null), copy(-1, 0), serves, -1);
+        return new Report(
+                new Report.Site(false, epoch, HOME, level, null, null),
+                copy(-1, 0),
+                serves,
+                -1,
+                false,
+                FeatureLevels.SKIPPED_ENTRIES);
     }
 
     private static Report following(long ageMillis, long silentMillis, boolean blocked) {

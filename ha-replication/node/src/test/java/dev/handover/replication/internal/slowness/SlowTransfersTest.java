@@ -38,7 +38,8 @@ class SlowTransfersTest {
 
     private static Configuration configuration(long epoch, String why) {
         ReplicaId b = new ReplicaId(B, LOG);
-        return new Configuration(LOG, epoch, b, List.of(b), 1, 1, LOG, "transfer from " + new ReplicaId(A, LOG) + why);
+        return new Configuration(
+                LOG, epoch, b, List.of(b), 1, 1, LOG, "transfer from " + new ReplicaId(A, LOG) + why, 0, List.of(), 0);
     }
 
     private boolean mayMoveAfter(long seconds) {

@@ -55,10 +55,6 @@ public final class InMemoryLogStores implements NodeRuntime.LogStores {
     private final Environment environment;
     private final Map<String, Disk> disks = new ConcurrentHashMap<>();
 
-    public InMemoryLogStores() {
-        this(Environment.SYSTEM);
-    }
-
     public InMemoryLogStores(Environment environment) {
         this.environment = environment;
     }

@@ -31,16 +31,7 @@ public final class InMemoryRecords {
 
     private record Watch(BooleanSupplier reachable, String name, Consumer<Optional<VersionedRecord>> listener) {}
 
-    /**
-     * Creates an empty store.
-     *
-     * @param executor must have one thread
-     */
-    public InMemoryRecords(Executor executor) {
-        this(executor, Environment.SYSTEM);
-    }
-
-    /** Creates an empty store with the clock and the futures of this environment. */
+    /** Creates an empty store. The executor must have one thread. */
     public InMemoryRecords(Executor executor, Environment environment) {
         this.environment = environment;
         this.executor = executor;

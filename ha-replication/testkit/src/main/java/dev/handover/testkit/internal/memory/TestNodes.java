@@ -6,14 +6,9 @@ import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.internal.context.AnswerObserver;
 import dev.handover.replication.internal.node.NodeRuntime;
-import dev.handover.replication.internal.threads.Worker;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -54,11 +49,6 @@ public final class TestNodes {
     }
 
     /** Waits until the condition is true. After the limit, it fails with a message that contains the text. */
-    public static void await(Duration limit, Supplier<String> what, Callable<Boolean> condition) throws Exception {
-        await(Environment.SYSTEM, limit, what, condition);
-    }
-
-    /** Does the same as {@link #await(Duration, Supplier, Callable)} in the time of this environment. */
     public static void await(
             Environment environment, Duration limit, Supplier<String> what, Callable<Boolean> condition)
             throws Exception {
@@ -115,38 +105,6 @@ public final class TestNodes {
 
     /** Ends the node as a crash of the process would. */
     public static void crash(HaNode node) {
-        node.internals().runtime().shutdown().crash();
-    }
-
-    /**
-     * Pauses the threads that run the protocol, write to the disk and run the state machines, as SIGSTOP does. Returns
-     * when all of them are paused.
-     *
-     * @return lets the threads continue
-     */
-    public static Runnable pause(HaNode node) throws Exception {
-        NodeRuntime runtime = node.internals().runtime();
-        Environment environment = runtime.environment();
-        List<Worker> workers = List.of(runtime.loop(), runtime.disk(), runtime.applier());
-        Set<Worker> held = ConcurrentHashMap.newKeySet();
-        CompletableFuture<Boolean> goOn = new CompletableFuture<>();
-        for (Worker worker : workers) {
-            worker.tryRun(() -> {
-                held.add(worker);
-                workers.stream().filter(Worker::isCurrentThread).forEach(held::add); // another one may help this one
-                environment.join(goOn); // an interrupt takes effect afterwards, as in a paused process
-            });
-        }
-        try {
-            await(
-                    environment,
-                    LIMIT,
-                    () -> "the threads of node " + node.id() + " stand still",
-                    () -> held.containsAll(workers));
-        } catch (Throwable e) {
-            goOn.complete(true);
-            throw e;
-        }
-        return () -> goOn.complete(true);
+        node.internals().crash();
     }
 }

@@ -1,7 +1,7 @@
 package dev.handover.spring.internal.testing;
 
+import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
-import dev.handover.election.zookeeper.internal.EmbeddedZooKeeper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -48,9 +48,6 @@ public final class SharedCacheAutoConfiguration {
     private static final Logger LOG = Loggers.of(SharedCacheAutoConfiguration.class);
     private static final String TYPE = "spring.cache.type";
 
-    /** Called by Spring. */
-    public SharedCacheAutoConfiguration() {}
-
     /** Matches unless the application names a provider, or turns caching off as tests do. */
     static final class NoOtherProvider implements Condition {
         @Override

@@ -15,7 +15,7 @@ public final class ZooKeeperTypes {
             find(ELECTION_NAME).asSubclass(LeadershipSource.class);
 
     /** The class {@code EmbeddedZooKeeper}. */
-    public static final Class<?> EMBEDDED = find("dev.handover.election.zookeeper.internal.EmbeddedZooKeeper");
+    public static final Class<?> EMBEDDED = find("dev.handover.election.zookeeper.EmbeddedZooKeeper");
 
     /** The interface {@code CuratorFramework}. */
     static final Class<?> CLIENT = find("org.apache.curator.framework.CuratorFramework");

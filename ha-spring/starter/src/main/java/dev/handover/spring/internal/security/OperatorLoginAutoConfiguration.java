@@ -36,9 +36,6 @@ public final class OperatorLoginAutoConfiguration {
     /** Name of the chain that asks for the password. */
     static final String LOGIN = "handoverOperatorLogin";
 
-    /** Called by Spring. */
-    public OperatorLoginAutoConfiguration() {}
-
     /** Refuses the start if the login could not be added. */
     @Bean
     @Lazy(false)

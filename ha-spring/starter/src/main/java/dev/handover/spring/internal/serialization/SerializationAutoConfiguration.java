@@ -15,9 +15,6 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration
 @ConditionalOnSetting(value = "handover.enabled", whenNotSet = true)
 public final class SerializationAutoConfiguration {
-    /** Called by Spring. */
-    public SerializationAutoConfiguration() {}
-
     @Bean
     @Lazy
     @Fallback // an application that injects its only Codec still gets that one

@@ -58,9 +58,6 @@ import org.springframework.util.unit.DataSize;
 @ConditionalOnBean(SharedState.class)
 @ConditionalOnSetting(value = "handover.enabled", whenNotSet = true)
 public final class SessionsAutoConfiguration {
-    /** Called by Spring. */
-    public SessionsAutoConfiguration() {}
-
     /** Returns the timeout as Spring Boot determines it for its own stores. Numbers without a unit are seconds. */
     private static Duration timeout(Environment environment, String server) {
         for (String name : List.of("spring.session.timeout", "server." + server + ".session.timeout")) {

@@ -1,4 +1,4 @@
-package dev.handover.archive.internal.reader;
+package dev.handover.archive;
 
 import dev.handover.Configuration;
 import dev.handover.NodeId;

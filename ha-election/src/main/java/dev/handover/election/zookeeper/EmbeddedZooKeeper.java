@@ -1,5 +1,6 @@
-package dev.handover.election.zookeeper.internal;
+package dev.handover.election.zookeeper;
 
+import dev.handover.election.zookeeper.internal.Uninterrupted;
 import dev.handover.io.internal.IoErrors;
 import dev.handover.io.internal.ProcessLock;
 import dev.handover.logging.internal.Loggers;
@@ -199,7 +200,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
     }
 
     /** Returns the group of the server's threads, for tests. */
-    public ThreadGroup threadGroup() {
+    ThreadGroup threadGroup() {
         return group;
     }
 

@@ -1,4 +1,4 @@
-package dev.handover.election.zookeeper.internal;
+package dev.handover.election.zookeeper;
 
 import java.io.File;
 import java.io.IOException;

@@ -1,17 +1,21 @@
-package dev.handover.archive.internal.reader;
+package dev.handover.archive;
 
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
-import dev.handover.archive.RestoreProgress;
-import dev.handover.archive.RestoreRefusedException;
 import dev.handover.archive.internal.format.ArchiveHistory;
+import dev.handover.archive.internal.reader.ArchivedState;
+import dev.handover.archive.internal.reader.RestoreDirectory;
+import dev.handover.archive.internal.reader.RestoreLog;
+import dev.handover.archive.internal.reader.RestoreMeter;
+import dev.handover.archive.internal.reader.RestoreObjects;
+import dev.handover.archive.internal.reader.RestorePoint;
 import dev.handover.internal.Environment;
 import dev.handover.replication.protocol.internal.SpareSetting;
+import dev.handover.replication.recovery.FirstEpoch;
 import dev.handover.replication.recovery.RecoveryRefusedException;
 import dev.handover.replication.recovery.internal.CommittedPosition;
-import dev.handover.replication.recovery.internal.FirstEpoch;
 import dev.handover.replication.recovery.internal.NewHistory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -118,11 +122,21 @@ public final class RestorePlan {
         return point.epoch(restore.objects(bytes -> {}));
     }
 
-    RestorePoint point() {
+    /**
+     * Returns the state that was chosen. Not for applications.
+     *
+     * @hidden
+     */
+    public RestorePoint point() {
         return point;
     }
 
-    RestoreObjects objects(LongConsumer progress) {
+    /**
+     * Returns a reader of the objects. Not for applications.
+     *
+     * @hidden
+     */
+    public RestoreObjects objects(LongConsumer progress) {
         return restore.objects(progress);
     }
 

@@ -1,26 +1,21 @@
 package dev.handover.replication.recovery.internal;
 
 import dev.handover.Configuration;
+import dev.handover.replication.recovery.FirstEpoch;
 import dev.handover.replication.recovery.RecoveryRefusedException;
 import dev.handover.replication.site.internal.Turns;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /**
- * The epoch with which a new history of a group begins. Lock tokens and outbox ids are derived from it, so it must be
- * above the epochs of all earlier histories. Later releases may add components.
+ * Chooses the {@link FirstEpoch} of a new history.
  *
  * <p>No copy and no store proves which epoch was the highest: both may be old, and may have been used for another new
  * history before. Only time orders such histories. So the epoch is at least the number of half seconds since 2026,
  * which a group cannot have reached unless it has changed its configuration more than twice a second on average. If the
  * clock is wrong, a margin above the highest known epoch is all that is left.
- *
- * @param epoch above all known ones, and so are its tokens
- * @param displacesOtherSite whether the epoch is also above those that another site may have had. If that site still
- *     runs, it gives way, and sets its logs aside
- * @param explanation how the epoch was chosen and what that assumes, in sentences for an operator
  */
-public record FirstEpoch(long epoch, boolean displacesOtherSite, String explanation) {
+public final class FirstEpochs {
     // Later releases must keep the origin and the rates, or their epochs could be below those of this one.
     private static final Instant ORIGIN = Instant.parse("2026-01-01T00:00:00Z");
     private static final long TICK_MILLIS = 500;
@@ -35,6 +30,8 @@ public record FirstEpoch(long epoch, boolean displacesOtherSite, String explanat
     private static final long TOLERANCE = 100_000;
 
     private static final long MARGIN_OF_TURNS = 10;
+
+    private FirstEpochs() {}
 
     /** What may have come after the highest known epoch. */
     enum Missing {
@@ -61,7 +58,7 @@ public record FirstEpoch(long epoch, boolean displacesOtherSite, String explanat
                 ? new FirstEpoch(known + 1, false, explained(known + 1, known, ""))
                 : inFirstTurn(known, missing, now);
         boolean hasRoom =
-                Turns.of(next.epoch) == Turns.of(known) && Turns.firstToken(next.epoch) > Turns.firstToken(known);
+                Turns.of(next.epoch()) == Turns.of(known) && Turns.firstToken(next.epoch()) > Turns.firstToken(known);
         return hasRoom ? next : inLaterTurn(known, now);
     }
 

@@ -1,19 +1,23 @@
-package dev.handover.archive.internal.reader;
+package dev.handover.archive;
 
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.archive.ArchiveKeys;
-import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.RestoreRefusedException;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.DamagedObjectException;
 import dev.handover.archive.internal.format.ObjectReader;
+import dev.handover.archive.internal.reader.ArchivedSite;
+import dev.handover.archive.internal.reader.LaterHistories;
+import dev.handover.archive.internal.reader.RestoreChoice;
+import dev.handover.archive.internal.reader.RestoreClock;
+import dev.handover.archive.internal.reader.RestoreFailedException;
+import dev.handover.archive.internal.reader.RestoreObjects;
+import dev.handover.archive.internal.reader.RestorePoint;
 import dev.handover.archive.internal.store.TimeLimitedStore;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.replication.recovery.FirstEpoch;
 import dev.handover.replication.recovery.RecoveryRefusedException;
-import dev.handover.replication.recovery.internal.FirstEpoch;
 import dev.handover.replication.recovery.internal.NewHistory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -162,7 +166,9 @@ public final class Restore {
     }
 
     /**
-     * Finds the state for this new history.
+     * Finds the state for this new history. Not for applications.
+     *
+     * @hidden
      */
     public RestorePlan plan(NewHistory next) throws IOException, RestoreRefusedException {
         RestoreObjects objects = objects(bytes -> {});

@@ -1,7 +1,5 @@
-package dev.handover.replication.internal;
+package dev.handover.replication;
 
-import dev.handover.replication.Command;
-import dev.handover.replication.StateMachine;
 import java.nio.ByteBuffer;
 
 /**

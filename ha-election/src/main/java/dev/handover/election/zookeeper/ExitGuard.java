@@ -1,4 +1,4 @@
-package dev.handover.election.zookeeper.internal;
+package dev.handover.election.zookeeper;
 
 import dev.handover.logging.internal.Loggers;
 import java.util.Map;

@@ -1,15 +1,16 @@
-package dev.handover.archive.internal.reader;
+package dev.handover.archive;
 
 import dev.handover.Configuration;
 import dev.handover.GroupId;
-import dev.handover.archive.ArchiveKeys;
-import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveName;
 import dev.handover.archive.internal.format.DamagedObjectException;
 import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectReader;
+import dev.handover.archive.internal.reader.RestoreChoice;
+import dev.handover.archive.internal.reader.RestorePoint;
+import dev.handover.archive.internal.reader.Retries;
 import dev.handover.archive.internal.store.TimeLimitedStore;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VersionedConfiguration;
