@@ -193,7 +193,7 @@ final class Layers implements BlockingCall.Counter {
                 probes.refused(known);
             }
             return refuses;
-        } catch (IllegalStateTransitionException e) { // it was disabled between the check of its state and the change
+        } catch (IllegalStateTransitionException e) { // its state was set between its own check and its change
             return false;
         }
     }

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.handover.Await;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Timeout;
 import dev.handover.guard.internal.BreakerSwitch;
 import dev.handover.guard.internal.ForcedBreakers;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
@@ -76,7 +80,7 @@ class SwitchedBreakerTest {
         apply(open("plain"));
         assertThat(plain.getState()).isEqualTo(State.FORCED_OPEN);
         apply(disabled("plain"));
-        assertThat(plain.getState()).isEqualTo(State.METRICS_ONLY);
+        assertThat(plain.getState()).isEqualTo(State.DISABLED);
         apply();
         assertThat(plain.getState()).isEqualTo(after);
     }
@@ -100,6 +104,52 @@ class SwitchedBreakerTest {
     }
 
     @Test
+    void shouldLetTheApplicationChangeASwitchedBreaker() {
+        List<Runnable> changes = List.of(
+                () -> breaker.transitionToOpenStateFor(Duration.ofSeconds(30)),
+                breaker::transitionToOpenState,
+                breaker::transitionToHalfOpenState,
+                breaker::transitionToForcedOpenState,
+                breaker::transitionToClosedState,
+                breaker::reset);
+        for (Runnable change : changes) {
+            apply(open("payments"));
+            change.run();
+            assertThat(refusal()).isNotNull();
+
+            apply(disabled("payments"));
+            guard.run(change);
+            assertThat(guard.<String>get(() -> "made")).isEqualTo("made");
+        }
+    }
+
+    @Test
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldBeginAndEndSwitchesWhileListenersBlock() {
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        List<State> seen = new CopyOnWriteArrayList<>();
+        Consumer<CircuitBreaker> listen = one -> one.getEventPublisher().onStateTransition(event -> {
+            seen.add(event.getStateTransition().getToState());
+            released.join();
+        });
+        listen.accept(breaker);
+        breakers.getEventPublisher().onEntryAdded(event -> listen.accept(event.getAddedEntry()));
+        ForcedBreakers.followNewBreakers(registry);
+        try {
+            apply(open("payments"), open("late"));
+            List<CircuitBreaker> both = List.of(breaker, breakers.circuitBreaker("late"));
+            assertThat(both).extracting(CircuitBreaker::getState).containsOnly(State.FORCED_OPEN);
+
+            apply();
+            assertThat(both).extracting(CircuitBreaker::getState).containsOnly(State.CLOSED);
+            assertThat(guard.<String>get(() -> "made")).isEqualTo("made");
+            Await.until("the listeners have each transition", () -> seen.size() == 4);
+        } finally {
+            released.complete(true);
+        }
+    }
+
+    @Test
     void shouldAdviseTheRemainingTimeAndCountAcrossTransitions() {
         apply(open("payments"));
         assertThat(refusal().retryAfter()).isEqualTo(Duration.ofSeconds(30));
@@ -117,7 +167,7 @@ class SwitchedBreakerTest {
 
     @Test
     void shouldNotBeDownAtAnyMomentOfASwitch() {
-        List<ServiceStatus.State> seen = new ArrayList<>();
+        List<ServiceStatus.State> seen = new CopyOnWriteArrayList<>();
         breaker.getEventPublisher()
                 .onStateTransition(event -> seen.add(guard.serviceStatus().state()));
         apply(open("payments"));
@@ -126,6 +176,7 @@ class SwitchedBreakerTest {
                 .onStateTransition(event -> seen.add(guard.serviceStatus().state()));
         apply(open("a"));
 
+        Await.until("the listeners have run", () -> seen.size() >= 3);
         assertThat(seen).hasSize(3).doesNotContain(ServiceStatus.State.DOWN);
     }
 

@@ -24,6 +24,8 @@ public final class ForcedBreakers {
     /** One for the process, because several registries, or a node and its successor, can share a breaker. */
     private static final Map<CircuitBreaker, Forced> FORCED = Collections.synchronizedMap(new WeakHashMap<>());
 
+    private static final long LISTENERS_MILLIS = 50;
+
     private ForcedBreakers() {}
 
     /** Returns what gives the present switch of a guard, with one volatile read. */
@@ -54,13 +56,38 @@ public final class ForcedBreakers {
             given = wanted;
             openName = wanted == State.FORCED_OPEN ? breaker.getName() : null;
             if (next != present) {
-                switch (next) {
-                    case FORCED_OPEN -> breaker.transitionToForcedOpenState();
-                    case METRICS_ONLY -> breaker.transitionToMetricsOnlyState();
-                    case DISABLED -> breaker.transitionToDisabledState();
-                    default -> breaker.transitionToClosedState();
-                }
+                change(breaker, next);
             }
+        }
+    }
+
+    /**
+     * Returns when the breaker has left its state. A breaker calls the application's listeners after that, on the same
+     * thread. They may block, so that is a thread of its own, for which the caller waits only briefly.
+     */
+    @SuppressWarnings("ReferenceEquality") // each of these states has new metrics
+    private static void change(CircuitBreaker breaker, State next) {
+        CircuitBreaker.Metrics before = breaker.getMetrics();
+        Runnable transition =
+                switch (next) {
+                    case FORCED_OPEN -> breaker::transitionToForcedOpenState;
+                    case METRICS_ONLY -> breaker::transitionToMetricsOnlyState;
+                    case DISABLED -> breaker::transitionToDisabledState;
+                    default -> breaker::transitionToClosedState;
+                };
+        Thread thread = new Thread(transition, "handover-breaker-switch");
+        thread.setDaemon(true);
+        thread.start();
+        boolean interrupted = false;
+        do {
+            try {
+                thread.join(LISTENERS_MILLIS);
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        } while (thread.isAlive() && breaker.getMetrics() == before);
+        if (interrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -77,7 +104,7 @@ public final class ForcedBreakers {
                 .onEntryReplaced(event -> follow.accept(event.getNewEntry()));
     }
 
-    /** Applies these switches, and ends all others. Calls the application's listeners of the breakers. */
+    /** Applies these switches, and ends all others. */
     public static void apply(Collection<GuardRegistry> registries, Map<String, BreakerSwitch> switches) {
         Map<CircuitBreaker, String> groups = new HashMap<>();
         for (GuardRegistry registry : registries) {
@@ -115,8 +142,8 @@ public final class ForcedBreakers {
     private static void set(CircuitBreaker breaker, String group, Map<String, BreakerSwitch> switches) {
         BreakerSwitch found = BreakerSwitch.find(switches, breaker.getName(), group);
         Forced forced = found == null ? FORCED.get(breaker) : FORCED.computeIfAbsent(breaker, any -> new Forced());
-        if (forced != null) { // DISABLED would silence the breaker's meters
-            forced.set(breaker, found == null ? null : found.open() ? State.FORCED_OPEN : State.METRICS_ONLY);
+        if (forced != null) { // in METRICS_ONLY, an application that opens its breaker would get an exception
+            forced.set(breaker, found == null ? null : found.open() ? State.FORCED_OPEN : State.DISABLED);
         }
     }
 
