@@ -21,7 +21,9 @@ final class PrivateAccess {
             "dev.handover.spring.cache.CacheKeys",
             "dev.handover.spring.cache.StoredHashes",
             "dev.handover.spring.internal.cachetypes.ValueTypes",
+            "dev.handover.spring.internal.methods.KotlinFlows",
             "dev.handover.spring.internal.scheduling.LeaderOnlyScheduling",
+            "dev.handover.spring.jackson.KotlinClasses",
             "dev.handover.spring.jackson.ValueShapes");
 
     private PrivateAccess() {}

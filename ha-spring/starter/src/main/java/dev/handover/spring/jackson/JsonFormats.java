@@ -76,7 +76,10 @@ final class JsonFormats {
                         "Jackson can write this " + value.getClass().getName() + ", but cannot read it again: "
                                 + e.getOriginalMessage()
                                 + ". Use a record, or give the class a constructor with @JsonCreator. An interface or"
-                                + " abstract class needs @JsonTypeInfo",
+                                + " abstract class needs @JsonTypeInfo"
+                                + (KotlinClasses.isKotlin(value.getClass())
+                                        ? ". Kotlin must be compiled with -java-parameters"
+                                        : ""),
                         e);
             }
             ValueComparison.Difference difference = new ValueComparison(shapes).between(value, read);
