@@ -434,6 +434,11 @@ public final class Guard {
         }
 
         @Override
+        public boolean limitsSubscribers() {
+            return layers.limiter != null && !layers.hasDefaultLimit;
+        }
+
+        @Override
         public boolean retriesOnlyIdempotent() {
             return retry().isPresent() && layers.notCarriedOut == Layers.NO_FAILURE;
         }

@@ -26,6 +26,9 @@ public interface GuardInternals {
     <T extends @Nullable Object> CompletableFuture<T> recover(
             CompletableFuture<T> call, Function<Exception, CompletionStage<T>> fallback);
 
+    /** Returns whether the time limit of a stream also runs while its subscriber processes an element. */
+    boolean limitsSubscribers();
+
     /** Returns the name of the group to whose endpoint the guard belongs; empty if there is none. */
     String group();
 

@@ -77,6 +77,8 @@ class SpringBootVersionsIT {
                 "ha-spring",
                 "io.micrometer:context-propagation",
                 "org.aspectj:aspectjweaver",
+                "org.jetbrains.kotlin:kotlin-reflect",
+                "org.jetbrains.kotlinx:kotlinx-coroutines-reactor",
                 "org.springframework:spring-jms",
                 "jakarta.jms:jakarta.jms-api",
                 "org.springframework.kafka:spring-kafka",

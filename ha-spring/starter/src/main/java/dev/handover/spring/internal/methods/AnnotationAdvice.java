@@ -1,5 +1,7 @@
 package dev.handover.spring.internal.methods;
 
+import org.springframework.core.KotlinDetector;
+import org.springframework.aop.framework.AopProxyUtils;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -73,6 +75,9 @@ public final class AnnotationAdvice extends AbstractBeanFactoryAwareAdvisingPost
             int own = advised.indexOf(Objects.requireNonNull(advisor));
             if (behindCaches && own >= 0) {
                 own = GuardPosition.move(advised, own);
+                if (ReturnKind.COROUTINES && KotlinDetector.isKotlinType(AopProxyUtils.ultimateTargetClass(proxy))) {
+                    KotlinFlows.keepContexts(advised);
+                }
             }
             Advisor[] chain = advised.getAdvisors();
             for (int i = own + 1; own >= 0 && i < chain.length; i++) {

@@ -1,5 +1,6 @@
 package dev.handover.spring.internal.methods;
 
+import java.util.Comparator;
 import dev.handover.guard.Guard;
 import dev.handover.guard.internal.GuardInternals;
 import dev.handover.spring.Guarded;
@@ -27,8 +28,15 @@ final class FallbackMethods {
 
     /** @throws IllegalArgumentException if no method fits, or two handle the same exception */
     FallbackMethods(Class<?> type, Method guarded, String name) {
-        for (Method method : ReflectionUtils.getAllDeclaredMethods(ClassUtils.getUserClass(type))) {
-            if (method.getName().equals(name) && !method.equals(guarded) && fits(method, guarded)) {
+        Method[] methods = ReflectionUtils.getAllDeclaredMethods(ClassUtils.getUserClass(type));
+        // A function that takes a value class comes before one that takes its content.
+        Arrays.sort(methods, Comparator.comparing(method -> method.getName().equals(name)));
+        for (Method method : methods) {
+            if (method.getName().startsWith(name)
+                    && !method.equals(guarded)
+                    && fits(method, guarded)
+                    && (method.getName().equals(name)
+                            || (isKotlin(method) && KotlinFunctions.isFallback(method, name, guarded)))) {
                 Class<?> handled = parameters(method)[parameters(method).length - 1];
                 Method other = byException.putIfAbsent(handled, method);
                 if (other != null && other.getParameterCount() != method.getParameterCount()) {
@@ -40,6 +48,12 @@ final class FallbackMethods {
         if (byException.isEmpty()) {
             throw new IllegalArgumentException("there is no fallback method '" + name + "' with a matching signature");
         }
+    }
+
+    private static boolean isKotlin(Method method) {
+        return KotlinDetector.isKotlinReflectPresent()
+                && KotlinDetector.isKotlinType(method.getDeclaringClass())
+                && !method.isSynthetic();
     }
 
     /** Returns the types of the parameters, without the continuation of a suspending function. */
@@ -75,9 +89,10 @@ final class FallbackMethods {
         try {
             new FallbackMethods(type, on.method(), name);
         } catch (IllegalArgumentException e) {
-            String parameters = Stream.of(parameters(on.method()))
-                    .map(each -> each.getSimpleName() + ", ")
-                    .collect(Collectors.joining());
+            Stream<String> types = isKotlin(on.method())
+                    ? KotlinFunctions.parameterNames(on.method()).stream()
+                    : Stream.of(parameters(on.method())).map(Class::getSimpleName);
+            String parameters = types.map(each -> each + ", ").collect(Collectors.joining());
             throw UnprotectedMethods.refusal(
                     on,
                     bean,
@@ -85,7 +100,7 @@ final class FallbackMethods {
                     "Declare one for each type of exception in the same class, such as "
                             + (KotlinDetector.isSuspendingFunction(on.method())
                                     ? "suspend fun"
-                                    : on.method().getReturnType().getSimpleName())
+                                    : isKotlin(on.method()) ? "fun" : on.method().getReturnType().getSimpleName())
                             + " " + name + "(" + parameters
                             + "Exception).");
         }
@@ -111,7 +126,10 @@ final class FallbackMethods {
                     arguments[arguments.length - 1] = original[original.length - 1]; // has the caller's context
                 }
                 arguments[parameters(fallback).length - 1] = given;
-                return AopUtils.invokeJoinpointUsingReflection(receiver(fallback, invocation), fallback, arguments);
+                Object receiver = receiver(fallback, invocation);
+                return ReturnKind.suspendsForFlow(fallback)
+                        ? KotlinFlows.call(receiver, fallback, arguments)
+                        : AopUtils.invokeJoinpointUsingReflection(receiver, fallback, arguments);
             }
         }
         throw failure;

@@ -29,7 +29,8 @@ final class GuardedPublishers {
                         : work.onErrorResume(
                                 GuardInternals::allowsFallback,
                                 failure -> ReactiveMethods.publisher(
-                                        method, () -> fallbacks.call(guard, invocation, failure))));
+                                        method, () -> fallbacks.call(guard, invocation, failure))),
+                guard.internals().limitsSubscribers()); // a buffer keeps a slow collector from using up the limit
     }
 
     private static Mono<Object> single(Guard guard, Mono<Object> call) {

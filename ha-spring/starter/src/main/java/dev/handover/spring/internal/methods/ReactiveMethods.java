@@ -1,5 +1,6 @@
 package dev.handover.spring.internal.methods;
 
+import org.reactivestreams.Publisher;
 import dev.handover.Registration;
 import dev.handover.jobs.internal.Job;
 import dev.handover.leadership.Leadership;
@@ -12,7 +13,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.KotlinDetector;
-import org.springframework.core.MethodParameter;
 import org.springframework.core.ReactiveAdapter;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
@@ -92,14 +92,31 @@ final class ReactiveMethods {
     static Flux<Object> publisher(Method method, Call call) {
         return Flux.defer(() -> {
             try {
-                return adapter(method).toPublisher(call.proceed());
+                Object result = call.proceed();
+                if (result != null && ReturnKind.returnsFlow(method)) {
+                    return KotlinFlows.flux(result);
+                } else if (KotlinDetector.isSuspendingFunction(method) && !(result instanceof Publisher)) {
+                    // An inner aspect has answered in place of the function.
+                    return result != null && ReturnKind.suspendsForFlow(method)
+                            ? Objects.requireNonNull(ReturnKind.adapter(result.getClass())).toPublisher(result)
+                            : Mono.justOrEmpty(result);
+                }
+                return adapter(method).toPublisher(result);
             } catch (Throwable e) {
                 throw Exceptions.propagate(e);
             }
         });
     }
 
-    static Object returned(Method method, Flux<Object> work) {
+    private static Object returned(Method method, Flux<Object> work) {
+        return returned(method, work, true);
+    }
+
+    /** @param readsAhead whether a {@code Flow} may run ahead of its collector */
+    static Object returned(Method method, Flux<Object> work, boolean readsAhead) {
+        if (ReturnKind.returnsFlow(method)) {
+            return KotlinFlows.flow(work, readsAhead);
+        }
         ReactiveAdapter adapter = adapter(method);
         return adapter.fromPublisher(adapter.isMultiValue() ? work : work.singleOrEmpty());
     }
@@ -107,8 +124,7 @@ final class ReactiveMethods {
     static ReactiveAdapter adapter(Method method) {
         Class<?> type = method.getReturnType();
         if (KotlinDetector.isSuspendingFunction(method)) {
-            String result = new MethodParameter(method, -1).getParameterType().getName();
-            type = result.equals("kotlinx.coroutines.flow.Flow") ? Flux.class : Mono.class;
+            type = ReturnKind.suspendsForFlow(method) ? Flux.class : Mono.class;
         }
         return Objects.requireNonNull(ReturnKind.adapter(type));
     }

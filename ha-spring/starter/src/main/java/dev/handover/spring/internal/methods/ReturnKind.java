@@ -1,5 +1,6 @@
 package dev.handover.spring.internal.methods;
 
+import org.springframework.core.MethodParameter;
 import java.lang.reflect.Method;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,6 +23,10 @@ enum ReturnKind {
     PUBLISHER;
 
     private static final boolean REACTOR = isPresent("reactor.core.publisher.Flux");
+    private static final String FLOW = "kotlinx.coroutines.flow.Flow";
+
+    /** Whether Spring can intercept suspending functions. */
+    static final boolean COROUTINES = isPresent("kotlinx.coroutines.reactor.MonoKt") && isPresent("kotlin.reflect.full.KClasses");
 
     private static boolean isPresent(String type) {
         return ClassUtils.isPresent(type, ReturnKind.class.getClassLoader());
@@ -42,6 +47,17 @@ enum ReturnKind {
         return adapter(type) == null ? NOW : PUBLISHER;
     }
 
+    /** Returns whether the method returns Kotlin's {@code Flow}, and does not suspend. */
+    static boolean returnsFlow(Method method) {
+        return method.getReturnType().getName().equals(FLOW);
+    }
+
+    /** Returns whether the method is a suspending function whose result is a {@code Flow}. */
+    static boolean suspendsForFlow(Method method) {
+        return KotlinDetector.isSuspendingFunction(method)
+                && new MethodParameter(method, -1).getParameterType().getName().equals(FLOW);
+    }
+
     /** Returns the adapter for a reactive type; null if the type is not reactive. */
     static @Nullable ReactiveAdapter adapter(Class<?> type) {
         return type == Object.class || type == void.class
@@ -58,9 +74,7 @@ enum ReturnKind {
     static @Nullable String obstacle(Method method, boolean maySuspend) {
         Class<?> type = method.getReturnType();
         if (KotlinDetector.isSuspendingFunction(method)) {
-            boolean isAdapted =
-                    isPresent("kotlinx.coroutines.reactor.MonoKt") && isPresent("kotlin.reflect.full.KClasses");
-            return maySuspend && isAdapted ? null : "is a suspending function, whose end is not seen";
+            return maySuspend && COROUTINES ? null : "is a suspending function, whose end is not seen";
         }
         switch (of(method)) {
             case STAGE, FUTURE -> {
@@ -78,7 +92,11 @@ enum ReturnKind {
                     return "returns a " + type.getName() + ", in whose place nothing else can be returned";
                 }
             }
-            case NOW -> {}
+            case NOW -> {
+                if (returnsFlow(method)) {
+                    return "returns a Flow, which needs org.jetbrains.kotlinx:kotlinx-coroutines-reactor on the class path";
+                }
+            }
         }
         return null;
     }
