@@ -97,6 +97,9 @@ final class OverviewText {
     }
 
     private static String outcomes(Row signal, String side) {
+        if (signal.has(side + "Fallbacks")) {
+            return side + " " + signal.number(side + "Fallbacks") + " fell back of " + signal.number(side + "All");
+        }
         return side + " " + signal.number(side + "Failed") + " failed and " + signal.number(side + "Refused")
                 + " refused of " + signal.number(side + "All");
     }
@@ -118,6 +121,7 @@ final class OverviewText {
         return guard.text("name") + ": open on " + (guard.number("open") + guard.number("probing")) + " of "
                 + guard.number("instances") + " instances; " + guard.number("succeeded") + " good, "
                 + guard.number("failed") + " failed, " + guard.number("refused") + " refused"
+                + (guard.number("fallbacks") > 0 ? "; " + guard.number("fallbacks") + " fell back" : "")
                 + (guard.number("givenUp") > 0 ? "; " + guard.number("givenUp") + " given up and still running" : "");
     }
 

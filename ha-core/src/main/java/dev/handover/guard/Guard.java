@@ -1,6 +1,7 @@
 package dev.handover.guard;
 
 import dev.handover.FencedException;
+import dev.handover.guard.internal.GuardCounts;
 import dev.handover.guard.internal.GuardInternals;
 import dev.handover.guard.internal.ReactiveAttempt;
 import dev.handover.guard.internal.RegistryInternals;
@@ -276,6 +277,7 @@ public final class Guard {
         } catch (InterruptedException | FencedException e) {
             throw e;
         } catch (Exception e) {
+            layers.fellBack(e);
             return fallback.apply(e);
         }
     }
@@ -286,8 +288,10 @@ public final class Guard {
      */
     public <T extends @Nullable Object> CompletableFuture<T> stageOrElse(
             Supplier<? extends CompletionStage<T>> call, Function<? super Exception, ? extends T> fallback) {
-        return Fallbacks.<T>recover(
-                layers.shared, stage(call), failure -> CompletableFuture.completedFuture(fallback.apply(failure)));
+        return Fallbacks.<T>recover(layers.shared, stage(call), failure -> {
+            layers.fellBack(failure);
+            return CompletableFuture.completedFuture(fallback.apply(failure));
+        });
     }
 
     /**
@@ -436,6 +440,16 @@ public final class Guard {
         @Override
         public boolean limitsSubscribers() {
             return layers.limiter != null && !layers.hasDefaultLimit;
+        }
+
+        @Override
+        public void countFallback(Throwable failure) {
+            layers.fellBack(failure);
+        }
+
+        @Override
+        public GuardCounts counts() {
+            return layers.counts();
         }
 
         @Override

@@ -10,6 +10,7 @@ import io.github.resilience4j.micrometer.tagged.TaggedRetryMetricsPublisher;
 import io.github.resilience4j.micrometer.tagged.TaggedTimeLimiterMetricsPublisher;
 import io.github.resilience4j.retry.Retry;
 import io.github.resilience4j.timelimiter.TimeLimiter;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -17,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -36,10 +38,12 @@ import java.util.function.Supplier;
  *   <li>{@code resilience4j.timelimiter.calls}: time-outs
  *   <li>{@code resilience4j.retry.calls}: calls with and without retries
  *   <li>{@code handover.guard.given.up}: calls that were given up and still run
+ *   <li>{@code handover.guard.fallbacks}: calls for which a fallback was called
  * </ul>
  */
 public final class GuardMetrics implements MeterBinder, AutoCloseable {
     private static final String GIVEN_UP = "handover.guard.given.up";
+    private static final String FALLBACKS = "handover.guard.fallbacks";
 
     private final GuardRegistry guards;
     private final List<Layer<?>> bound = new CopyOnWriteArrayList<>();
@@ -71,34 +75,42 @@ public final class GuardMetrics implements MeterBinder, AutoCloseable {
                 .bind(guards.timeLimiters(), guards.timeLimiters()::getAllTimeLimiters);
         new Layer<>(registry, "resilience4j.retry.calls", Retry::getName, new TaggedRetryMetricsPublisher(registry))
                 .bind(guards.retries(), guards.retries()::getAllRetries);
-        // A guard may lack either layer. The first one registers the gauge.
-        givenUp(registry, CircuitBreaker::getName)
-                .bind(guards.circuitBreakers(), guards.circuitBreakers()::getAllCircuitBreakers);
-        givenUp(registry, Bulkhead::getName).bind(guards.bulkheads(), guards.bulkheads()::getAllBulkheads);
+        bindOwn(registry, GIVEN_UP, name -> Gauge.builder(GIVEN_UP, () -> guards.find(name)
+                        .map(guard -> guard.status().givenUp())
+                        .orElse(0))
+                .tag("name", name)
+                .baseUnit("calls")
+                .description("calls that were given up and still run")
+                .register(registry));
+        bindOwn(registry, FALLBACKS, name -> FunctionCounter.builder(FALLBACKS, guards, all -> all.find(name)
+                        .map(guard -> guard.status().fallbacks())
+                        .orElse(0L))
+                .tag("name", name)
+                .description("calls for which a fallback was called")
+                .register(registry));
     }
 
-    private <E> Layer<E> givenUp(MeterRegistry registry, Function<E, String> nameOf) {
-        return new Layer<>(registry, GIVEN_UP, nameOf, new MetricsPublisher<E>() {
+    /** A guard may lack a breaker or a bulkhead. The first one registers the meter. */
+    private void bindOwn(MeterRegistry registry, String meter, Consumer<String> register) {
+        own(registry, meter, register, CircuitBreaker::getName)
+                .bind(guards.circuitBreakers(), guards.circuitBreakers()::getAllCircuitBreakers);
+        own(registry, meter, register, Bulkhead::getName).bind(guards.bulkheads(), guards.bulkheads()::getAllBulkheads);
+    }
+
+    private <E> Layer<E> own(
+            MeterRegistry registry, String meter, Consumer<String> register, Function<E, String> nameOf) {
+        return new Layer<>(registry, meter, nameOf, new MetricsPublisher<E>() {
             @Override
             public void publishMetrics(E layer) {
                 String name = nameOf.apply(layer);
                 if (!(layer instanceof Bulkhead && name.endsWith(GuardRegistry.CONTROL))) {
-                    Gauge.builder(GIVEN_UP, () -> guards.find(name)
-                                    .map(guard -> guard.status().givenUp())
-                                    .orElse(0))
-                            .tag("name", name)
-                            .baseUnit("calls")
-                            .description("calls that were given up and still run")
-                            .register(registry);
+                    register.accept(name);
                 }
             }
 
             @Override
             public void removeMetrics(E layer) {
-                registry.find(GIVEN_UP)
-                        .tag("name", nameOf.apply(layer))
-                        .meters()
-                        .forEach(registry::remove);
+                registry.find(meter).tag("name", nameOf.apply(layer)).meters().forEach(registry::remove);
             }
         });
     }

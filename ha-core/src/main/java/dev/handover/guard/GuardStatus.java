@@ -19,6 +19,7 @@ import java.time.Duration;
  *     circuit breaker ignores is an answer
  * @param failed number of calls that threw another exception, or took too long
  * @param givenUp number of calls that the guard or their caller has given up, and that still run
+ * @param fallbacks number of calls for which a fallback was called. They also count as refused, failed or succeeded
  */
 public record GuardStatus(
         String name,
@@ -32,7 +33,8 @@ public record GuardStatus(
         long retriesRefused,
         long succeeded,
         long failed,
-        int givenUp) {
+        int givenUp,
+        long fallbacks) {
 
     /**
      * Returns the share of good calls since the guard was built, from 0 to 1: neither failed nor refused. NaN without a

@@ -5,6 +5,7 @@ import dev.handover.HandoverException;
 import dev.handover.guard.internal.BreakerState;
 import dev.handover.guard.internal.BreakerSwitch;
 import dev.handover.guard.internal.ForcedBreakers;
+import dev.handover.guard.internal.GuardCounts;
 import dev.handover.logging.internal.Loggers;
 import io.github.resilience4j.bulkhead.Bulkhead;
 import io.github.resilience4j.bulkhead.BulkheadFullException;
@@ -82,7 +83,12 @@ final class Layers implements BlockingCall.Counter {
 
     private final LongAdder refusedBySwitch = new LongAdder();
     private final LongAdder full = new LongAdder();
-    private final LongAdder succeeded = new LongAdder();
+    private final LongAdder results = new LongAdder();
+    /** Exceptions that count as answers, such as a 404. */
+    private final LongAdder declined = new LongAdder();
+
+    private final LongAdder fallbacks = new LongAdder();
+    private final LongAdder fallbacksBySwitch = new LongAdder();
     private final LongAdder failed = new LongAdder();
     private final @Nullable AdaptiveBulkhead adaptive;
     private final OpenUntil openUntil;
@@ -148,7 +154,7 @@ final class Layers implements BlockingCall.Counter {
         this.notCarriedOut = notCarriedOut;
         probes = new HungProbes(time);
         late = new LateCalls(time, permit -> leave(permit, -1));
-        breakerLog = new BreakerLog(name, time, () -> succeeded.sum() + failed.sum(), this::isSwitchedOpen);
+        breakerLog = new BreakerLog(name, time, () -> answers() + failed.sum(), this::isSwitchedOpen);
         adaptive = bulkhead instanceof AdaptiveBulkhead found ? found.watching(late) : null;
         deadlines = limiter == null ? null : new Deadlines(time, limitNanos());
     }
@@ -289,7 +295,7 @@ final class Layers implements BlockingCall.Counter {
 
     void succeeded(@Nullable Bulkhead held, long nanos, long stamp, @Nullable Object result) {
         leave(held, nanos);
-        answered(nanos);
+        answered(results, nanos);
         long mean = meanNanos;
         meanNanos = mean == 0 ? nanos : mean + (nanos - mean) / 16; // an estimate, so lost updates do no harm
         notifyLayer(breaker, known -> known.onResult(elapsed(nanos, stamp), TimeUnit.NANOSECONDS, result));
@@ -306,7 +312,7 @@ final class Layers implements BlockingCall.Counter {
         }
         leave(held, -1);
         if (isAnswer(failure)) {
-            answered(nanos);
+            answered(declined, nanos);
         } else {
             failed.increment();
         }
@@ -324,8 +330,8 @@ final class Layers implements BlockingCall.Counter {
                         : cause instanceof GuardRefusedException refusal && refusal.bySwitch);
     }
 
-    private void answered(long nanos) {
-        succeeded.increment();
+    private void answered(LongAdder kind, long nanos) {
+        kind.increment();
         silence.end();
         if (hasDefaultLimit && nanos > limitNanos()) {
             late.answered(nanos);
@@ -410,7 +416,16 @@ final class Layers implements BlockingCall.Counter {
     }
 
     long answers() {
-        return succeeded.sum();
+        return results.sum() + declined.sum();
+    }
+
+    void fellBack(Throwable failure) {
+        (isBySwitch(failure) ? fallbacksBySwitch : fallbacks).increment();
+    }
+
+    GuardCounts counts() {
+        long failures = declined.sum() + failed.sum() + refusedOpen.sum() + full.sum();
+        return new GuardCounts(results.sum(), failures, fallbacks.sum(), switched.get() != null);
     }
 
     /** Counts an attempt that has ended without an outcome of its own: as a failure if it hung, and else not at all. */
@@ -627,9 +642,10 @@ final class Layers implements BlockingCall.Counter {
                 full.sum(),
                 retries.left(),
                 unaffordable.sum(),
-                succeeded.sum(),
+                answers(),
                 failed.sum(),
-                late.givenUp());
+                late.givenUp(),
+                fallbacks.sum() + fallbacksBySwitch.sum());
     }
 
     /** Returns the time limit; {@link Long#MAX_VALUE} if there is none. */

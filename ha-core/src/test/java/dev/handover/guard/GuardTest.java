@@ -305,7 +305,7 @@ class GuardTest {
     void shouldTellWhatThereIsToSee() throws Exception {
         Guard guard = guard(g -> g.bulkhead(2).controlReserve(0));
         assertThat(guard.status())
-                .isEqualTo(new GuardStatus("inventory", "closed", Duration.ZERO, 0, 2, 0, 0, 10, 0, 0, 0, 0));
+                .isEqualTo(new GuardStatus("inventory", "closed", Duration.ZERO, 0, 2, 0, 0, 10, 0, 0, 0, 0, 0));
         guard.call(() -> guard.call(() -> {
             assertThat(guard.status().inUse()).isEqualTo(2);
             assertThatThrownBy(() -> guard.call(() -> 1)).isInstanceOf(GuardFullException.class);
@@ -329,7 +329,7 @@ class GuardTest {
         assertThat(retrying.status().retriesRefused()).isPositive();
         Guard bare = guard(g -> g.withoutBulkhead().withoutCircuitBreaker().withoutTimeLimit());
         assertThat(bare.status())
-                .isEqualTo(new GuardStatus("inventory", "none", Duration.ZERO, 0, 0, 0, 0, 10, 0, 0, 0, 0));
+                .isEqualTo(new GuardStatus("inventory", "none", Duration.ZERO, 0, 0, 0, 0, 10, 0, 0, 0, 0, 0));
     }
 
     @Test

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.handover.Await;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
-import org.junit.jupiter.api.Timeout;
 import dev.handover.guard.internal.BreakerSwitch;
 import dev.handover.guard.internal.ForcedBreakers;
+import dev.handover.guard.internal.GuardCounts;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker.State;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
@@ -21,11 +19,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -147,6 +148,19 @@ class SwitchedBreakerTest {
         } finally {
             released.complete(true);
         }
+    }
+
+    @Test
+    void shouldShowAllFallbacksAndJudgeOnlyThoseThatNoSwitchHasCaused() throws InterruptedException {
+        Guard outer = Guard.named("checkout").in(registry).build();
+        outer.callOrElse(() -> "made", failure -> "deferred");
+        outer.callOrElse(() -> Integer.valueOf("tea"), failure -> 0);
+        apply(open("payments"));
+        outer.callOrElse(() -> guard.get(() -> "made"), failure -> "deferred");
+
+        assertThat(outer.status().fallbacks()).isEqualTo(2);
+        assertThat(outer.internals().counts()).isEqualTo(new GuardCounts(1, 1, 1, false));
+        assertThat(guard.internals().counts()).isEqualTo(new GuardCounts(0, 0, 0, true));
     }
 
     @Test

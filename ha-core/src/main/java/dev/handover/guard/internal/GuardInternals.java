@@ -29,6 +29,12 @@ public interface GuardInternals {
     /** Returns whether the time limit of a stream also runs while its subscriber processes an element. */
     boolean limitsSubscribers();
 
+    /** Counts that a fallback is called for this failure. */
+    void countFallback(Throwable failure);
+
+    /** Returns the counts by which a release is judged. */
+    GuardCounts counts();
+
     /** Returns the name of the group to whose endpoint the guard belongs; empty if there is none. */
     String group();
 

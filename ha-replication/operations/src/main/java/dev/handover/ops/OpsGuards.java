@@ -52,6 +52,9 @@ public final class OpsGuards {
         if (!Double.isNaN(guard.good())) {
             figures.put("good calls %", 100 * guard.good());
         }
+        if (guard.fallbacks() > 0) {
+            figures.put("fallbacks", (double) guard.fallbacks());
+        }
         figures.put("refused: open", (double) guard.refusedOpen());
         figures.put("refused: full", (double) guard.refusedFull());
         figures.put("retries left", guard.retriesLeft());

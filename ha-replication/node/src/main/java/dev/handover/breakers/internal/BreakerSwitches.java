@@ -6,6 +6,7 @@ import dev.handover.evidence.internal.FlatJson;
 import dev.handover.guard.GuardRegistry;
 import dev.handover.guard.internal.BreakerSwitch;
 import dev.handover.guard.internal.ForcedBreakers;
+import dev.handover.guard.internal.GuardCounts;
 import dev.handover.guard.internal.RegistryInternals;
 import dev.handover.internal.Environment;
 import dev.handover.logging.internal.Loggers;
@@ -198,6 +199,17 @@ public final class BreakerSwitches {
                 .limit(MAX_NAMES)
                 .forEach(names::add);
         return names;
+    }
+
+    /** Returns the counts of the guards that obey, by name. */
+    public Map<String, GuardCounts> guardCounts() {
+        Map<String, GuardCounts> counts = new HashMap<>();
+        for (GuardRegistry registry : List.copyOf(registries)) {
+            registry.guards()
+                    .forEach(guard ->
+                            counts.merge(guard.name(), guard.internals().counts(), GuardCounts::plus));
+        }
+        return counts;
     }
 
     /** Returns the record of the switches; null if the store has no records. */

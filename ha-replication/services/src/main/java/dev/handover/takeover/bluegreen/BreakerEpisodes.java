@@ -18,7 +18,7 @@ final class BreakerEpisodes {
     /** Time without an open state that ends an episode, or half of the bake time if that is shorter. */
     private static final Duration RECOVERY = Duration.ofSeconds(30);
     /** Exceeds the minute for which Resilience4j's default breaker stays open after one short outage. */
-    private static final Duration LONGEST = Duration.ofSeconds(90);
+    static final Duration LONGEST = Duration.ofSeconds(90);
     /** Limits the size of a report. */
     private static final int MAX = 32;
 

@@ -44,7 +44,12 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
             whole = new Finding(Verdict.UNDECIDED, Passwords.masked("the analysis threw " + e));
         }
         Finding parts = new SignalAnalysis(old, fresh, analysis)
-                .judge(current.plan(), baked, reported(), this::isDelayed, breakers());
+                .judge(
+                        current.plan(),
+                        baked,
+                        reported(),
+                        this::isDelayed,
+                        breakers().or(fallbacks(fresh)));
         if (parts.verdict() == Verdict.FAIL) {
             return new Finding(
                     Verdict.FAIL, (whole.verdict() == Verdict.FAIL ? whole.reason() + "; " : "") + parts.reason());
@@ -65,6 +70,31 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
                 .filter(episode -> !old.containsKey(episode.getKey()))
                 .map(episode -> BreakerEpisodes.judge(episode.getKey(), episode.getValue(), timeout))
                 .reduce(Difference.NONE, Difference::or);
+    }
+
+    /** Returns the worst guard whose fallbacks have replaced the old version's results. */
+    private Difference fallbacks(Signals fresh) {
+        if (reports(current.from()).allMatch(report -> report.vitals().guards() == null)) {
+            return Difference.NONE;
+        }
+        Map<String, GuardCalls> old = guards(current.from());
+        Map<String, GuardCalls> since = guards(current.to());
+        episodes(current.from()).keySet().forEach(open -> since.remove(GuardCalls.signal(open)));
+        long sliceNanos = Slice.nanosIn(current.plan().bakeTime());
+        return since.entrySet().stream()
+                .filter(one -> !fresh.ignores(one.getKey()))
+                .map(one ->
+                        one.getValue().judge(one.getKey(), old.getOrDefault(one.getKey(), GuardCalls.NONE), sliceNanos))
+                .reduce(Difference.NONE, Difference::or);
+    }
+
+    private Map<String, GuardCalls> guards(String colour) {
+        Map<String, GuardCalls> all = new TreeMap<>();
+        reports(colour)
+                .map(report -> report.vitals().guards())
+                .filter(Objects::nonNull)
+                .forEach(own -> own.forEach((signal, calls) -> all.merge(signal, calls, GuardCalls::plus)));
+        return all;
     }
 
     private Map<String, Long> episodes(String colour) {
@@ -93,7 +123,7 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
                 && signals(current.from()).requests().variation().isDueWithin(silent);
     }
 
-    /** Returns the figures that are compared: the whole service first, and then each signal. */
+    /** Returns the figures that are compared: the whole service first, then each signal, and guards that fell back. */
     List<ReleaseView.Signal> sideBySide() {
         if (reports(current.to()).findAny().isEmpty()) {
             return List.of();
@@ -109,16 +139,28 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
                 .filter(name -> !fresh.ignores(name))
                 .forEach(name -> all.add(
                         new ReleaseView.Signal(name, counts(old.before(name).latest()), counts(fresh.since(name)))));
+        Map<String, GuardCalls> before = guards(current.from());
+        guards(current.to()).forEach((name, since) -> {
+            GuardCalls usual = before.getOrDefault(name, GuardCalls.NONE);
+            if (usual.total().failed() + since.total().failed() > 0 && !fresh.ignores(name)) {
+                all.add(new ReleaseView.Signal(name, counts(usual), counts(since)));
+            }
+        });
         return all;
+    }
+
+    private static ReleaseView.Counts counts(GuardCalls calls) {
+        return new ReleaseView.Counts(
+                calls.total().all(), 0, 0, null, calls.total().failed());
     }
 
     private static ReleaseView.Counts counts(TrafficSample sample) {
         return new ReleaseView.Counts(
-                sample.requests(), sample.errors(), 0, sample.timed() == 0 ? null : sample.latency(0.99));
+                sample.requests(), sample.errors(), 0, sample.timed() == 0 ? null : sample.latency(0.99), null);
     }
 
     private static ReleaseView.Counts counts(Outcomes outcomes) {
-        return new ReleaseView.Counts(outcomes.all(), outcomes.failed(), outcomes.refused(), null);
+        return new ReleaseView.Counts(outcomes.all(), outcomes.failed(), outcomes.refused(), null, null);
     }
 
     private Finding wholeService(Signals old, Signals fresh, Duration baked) {

@@ -92,6 +92,7 @@ record InstanceReport(
      * @param refuses whether the application takes no requests
      * @param overdue operations that hang in the new version, or that were slow in the old one before the switch
      * @param breakers the lengths of the {@link BreakerEpisodes}: in the new version now, in the old one at the switch
+     * @param guards the calls of each guard, for the same times; null if the instance counts no fallbacks
      */
     record Vitals(
             String unfit,
@@ -102,9 +103,10 @@ record InstanceReport(
             Standby standby,
             Signals signals,
             FinishingRuns finishing,
-            Map<String, Long> breakers) {
-        static final Vitals NONE =
-                new Vitals("", false, 0, false, List.of(), Standby.UNKNOWN, Signals.NONE, FinishingRuns.NONE, Map.of());
+            Map<String, Long> breakers,
+            @Nullable Map<String, GuardCalls> guards) {
+        static final Vitals NONE = new Vitals(
+                "", false, 0, false, List.of(), Standby.UNKNOWN, Signals.NONE, FinishingRuns.NONE, Map.of(), null);
     }
 
     /**
@@ -241,6 +243,7 @@ record InstanceReport(
             signals().encode(fields);
         }
         finishing().encode(fields);
+        GuardCalls.encode(vitals.guards(), fields);
         breakers().forEach((name, millis) -> fields.put("breaker." + URLEncoder.encode(name, UTF_8), millis));
         applied.forEach((group, index) -> fields.put("applied." + group, index));
         return fields.encode();
@@ -283,6 +286,7 @@ record InstanceReport(
                         Standby.decode(fields),
                         Signals.decode(fields),
                         FinishingRuns.decode(fields),
-                        breakers));
+                        breakers,
+                        GuardCalls.decode(fields)));
     }
 }

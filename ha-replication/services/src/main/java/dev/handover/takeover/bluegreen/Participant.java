@@ -2,6 +2,7 @@ package dev.handover.takeover.bluegreen;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.breakers.internal.BreakerSwitches;
 import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.ReplicatedLog;
@@ -48,6 +49,8 @@ final class Participant {
     private final FinishingRuns.Tracker runs = new FinishingRuns.Tracker();
     private final BreakerEpisodes episodes = new BreakerEpisodes();
     private Map<String, Long> breakers = Map.of();
+    private final GuardHistory guardHistory;
+    private @Nullable Map<String, GuardCalls> guards;
     private volatile boolean hasWarnedOfBreakers;
     private FinishingRuns finishing = FinishingRuns.NONE;
     private Signals signals = Signals.NONE;
@@ -83,6 +86,7 @@ final class Participant {
         this.asksWhenIdle = asksWhenIdle;
         levelHeld = new GroupSetting<>(instance.node()::holdFeatureLevel);
         replicas = new ReplicaHealth(instance);
+        guardHistory = new GuardHistory(instance.now());
         askedNanos = instance.now() - REFRESH.toNanos();
         this.instance = instance;
         this.hooks = hooks;
@@ -111,7 +115,8 @@ final class Participant {
                 new InstanceReport.Standby(whyNotReady(), drained, wasLive),
                 signals,
                 finishing,
-                breakers)));
+                breakers,
+                guards)));
     }
 
     /** The readiness of a drained instance counts only after its next warm-up. */
@@ -156,6 +161,7 @@ final class Participant {
                 election -> instance.node().internals().runs().of(election).isFinishing(),
                 instance.now());
         instance.traffic().tick();
+        guardHistory.observe(BreakerSwitches.of(instance.node()).guardCounts(), instance.now());
         boolean isLive = record != null && record.live().equals(instance.colour());
         balancer.update(isLive, unfit.isEmpty() && !refuses && !drained);
         if (isLive && !live) {
@@ -181,7 +187,9 @@ final class Participant {
             if (step != null) {
                 step = null;
                 instance.traffic().endBake();
+                guardHistory.endBake();
                 signals = Signals.NONE;
+                guards = null;
                 hooks.cancel("the switch has ended");
             }
             askWhileIdle(record);
@@ -262,6 +270,7 @@ final class Participant {
             instance.traffic().markJobs();
             overdue = List.of();
             breakers = Map.of();
+            guards = null;
             report = new InstanceReport(
                     report.node(),
                     report.process(),
@@ -296,11 +305,13 @@ final class Participant {
                     : Signals.NONE;
             Set<String> open = openBreakers();
             breakers = instance.colour().equals(current.from()) ? episodes.baseline(open, stepSinceNanos) : Map.of();
+            guards = current.trial() && instance.colour().equals(current.from()) ? guardHistory.calls() : null;
             report = traffic(
                     instance.traffic().between(stepSinceNanos - BASELINE.toNanos(), stepSinceNanos, open.size()), null);
         }
         if (step == SwitchStep.BAKE && instance.colour().equals(current.to())) {
             episodes.beginBake(current.plan().bakeTime());
+            guardHistory.beginBake(current.plan().bakeTime(), stepSinceNanos);
         }
     }
 
@@ -418,6 +429,7 @@ final class Participant {
             Set<String> open = openBreakers();
             if (instance.colour().equals(current.to())) {
                 breakers = episodes.observe(open, now);
+                guards = guardHistory.calls();
                 TrafficSample ended = instance.traffic().between(now - Variation.LONG.toNanos(), now, 0);
                 overdue = overdueOperations(SEVERAL, ended.timed() + ended.errors() == 0);
             }

@@ -61,7 +61,7 @@ final class SignalAnalysis {
     /**
      * @param reported the time that the outcomes of the new version cover
      * @param isDelayed whether the old version has kept the new one from the work of a signal
-     * @param breakers what the circuit breakers show
+     * @param breakers what the circuit breakers and fallbacks show
      */
     Finding judge(
             SwitchPlan plan, Duration baked, Duration reported, Predicate<String> isDelayed, Difference breakers) {

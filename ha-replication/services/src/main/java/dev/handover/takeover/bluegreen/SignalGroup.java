@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SignalGroup {
     /** Accepted probability of a false alarm, however many signals there are. */
-    private static final double FALSE_ALARMS = 0.004;
+    static final double FALSE_ALARMS = 0.004;
     /** Increase of one signal's share of failures that does not matter. */
     private static final double ERROR_MARGIN = 0.05;
     /** The same for its share of slow slices. */
@@ -31,7 +31,7 @@ final class SignalGroup {
     /** Increase of a share, even over the worst slice, that leaves no doubt. */
     private static final double DECISIVE_MARGIN = 0.6;
     /** A shorter history counts as that many cases, so that new work that only fails is rejected. */
-    private static final int MIN_OLD_TRIALS = 5;
+    static final int MIN_OLD_TRIALS = 5;
     /** Time after which a busy version without any success is rejected. */
     private static final Duration LONGEST_OUTAGE = Duration.ofSeconds(4);
 

@@ -144,6 +144,7 @@ final class SwitchRehearsal {
                         InstanceReport.Standby.UNKNOWN,
                         Signals.NONE,
                         FinishingRuns.NONE,
-                        Map.of()));
+                        Map.of(),
+                        null));
     }
 }

@@ -278,7 +278,8 @@ class ComparisonTest {
                             new InstanceReport.Standby("", false, true),
                             monitor.signalsSinceMark(baseline, ignored),
                             FinishingRuns.NONE,
-                            Map.of()));
+                            Map.of(),
+                            null));
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.handover.takeover.bluegreen;
 
 import dev.handover.NodeId;
 import dev.handover.event.HaEvent.SwitchStep;
+import dev.handover.guard.internal.GuardCounts;
 import dev.handover.takeover.bluegreen.InstanceReport.Task;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Finding;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Verdict;
@@ -30,6 +31,14 @@ final class PlayedSwitch {
     FinishingRuns finishing = FinishingRuns.NONE;
     /** The breakers that are open in each second. */
     IntFunction<Set<String>> openBreakers = at -> Set.of();
+    /** The calls of each guard in each second. */
+    IntFunction<Map<String, GuardCounts>> guardCalls = at -> Map.of();
+
+    boolean oldCountsFallbacks = true;
+    List<String> ignored = List.of();
+    private final GuardHistory guards = new GuardHistory(0);
+    private final Map<String, GuardCounts> guardCounts = new TreeMap<>();
+    private Map<String, GuardCalls> oldGuards;
     /** Time since the switch. The new version gets the work from 1 on. */
     int second;
 
@@ -59,18 +68,22 @@ final class PlayedSwitch {
             now.addAndGet(SECOND);
             workOfASecond.accept(old);
             old.tick();
+            callGuards();
             episodes.observe(openBreakers.apply(second), now.get());
         }
         TrafficSample before = old.between(
                 now.get() - 60 * SECOND, now.get(), openBreakers.apply(0).size());
         Map<String, Long> oldBreakers = episodes.baseline(openBreakers.apply(0), now.get());
         episodes.beginBake(bake.plan().bakeTime());
+        oldGuards = oldCountsFallbacks ? guards.calls() : null;
+        guards.beginBake(bake.plan().bakeTime(), now.get());
         Signals baseline = old.baseline();
         long bakeSeconds = bake.plan().bakeTime().toSeconds();
         List.of(old, fresh).forEach(monitor -> monitor.mark(5 * SECOND, bakeSeconds * SECOND / 2));
         for (; ; second++) {
             now.addAndGet(SECOND);
             workOfASecond.accept(fresh);
+            callGuards();
             SortedMap<NodeId, InstanceReport> reports = new TreeMap<>();
             reports.put(NodeId.of("blue"), report("blue", old, before, baseline, oldBreakers));
             Map<String, Long> breakers = episodes.observe(openBreakers.apply(second), now.get());
@@ -83,6 +96,15 @@ final class PlayedSwitch {
                 return finding;
             }
         }
+    }
+
+    private void callGuards() {
+        guardCalls
+                .apply(second)
+                .forEach((name, added) -> guardCounts.merge(name, added, (sum, next) -> new GuardCounts(
+                                sum.results(), sum.failures(), sum.fallbacks(), false)
+                        .plus(next)));
+        guards.observe(guardCounts, now.get());
     }
 
     private InstanceReport report(
@@ -107,8 +129,9 @@ final class PlayedSwitch {
                         false,
                         List.of(),
                         InstanceReport.Standby.UNKNOWN,
-                        monitor.signalsSinceMark(baseline, List.of()),
+                        monitor.signalsSinceMark(baseline, ignored),
                         monitor == old ? finishing : FinishingRuns.NONE,
-                        breakers));
+                        breakers,
+                        monitor == old ? oldGuards : guards.calls()));
     }
 }

@@ -344,7 +344,8 @@ class SwitchCoreModelTest {
             InstanceReport.Standby.UNKNOWN,
             Signals.NONE,
             FinishingRuns.NONE,
-            Map.of());
+            Map.of(),
+            null);
 
     private static String colour(NodeId node) {
         return node.value().startsWith("b") ? "blue" : "green";

@@ -203,7 +203,8 @@ class SwitchCoreTest {
                         new InstanceReport.Standby("", false, false),
                         Signals.NONE,
                         FinishingRuns.NONE,
-                        Map.of())));
+                        Map.of(),
+                        null)));
         assertThat(waits()).isEqualTo("[g2] have no recent report of the whole bake time");
 
         reports.put(G2, whole);
@@ -584,7 +585,8 @@ class SwitchCoreTest {
                                 new InstanceReport.Standby("", false, false),
                                 Signals.NONE,
                                 FinishingRuns.NONE,
-                                Map.of())));
+                                Map.of(),
+                                null)));
     }
 
     /** Who has stopped automatic actions. */

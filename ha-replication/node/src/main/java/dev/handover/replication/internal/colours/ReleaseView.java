@@ -57,13 +57,14 @@ public record ReleaseView(
     /** The beginning of a step. Here and in a switch, {@code from} and {@code to} are a colour and its version. */
     public record Step(Instant at, SwitchStep step, String from, String to, String reason) {}
 
-    /** A route, listener or job: in the old version before the switch, and in the new one since. */
+    /** A route, listener, job or guard: in the old version before the switch, and in the new one since. */
     public record Signal(String name, Counts old, Counts fresh) {}
 
     /**
      * The outcomes of a signal.
      *
      * @param p99 null if no latency is measured
+     * @param fallbacks null unless the signal is a guard
      */
-    public record Counts(long all, long failed, long refused, @Nullable Duration p99) {}
+    public record Counts(long all, long failed, long refused, @Nullable Duration p99, @Nullable Long fallbacks) {}
 }

@@ -29,7 +29,17 @@ public final class GuardRows {
     private static final int SAMPLES = 7;
     private static final int MAX_GUARDS = 500;
     private static final List<String> SUMS = List.of(
-            "instances", "open", "probing", "succeeded", "failed", "refused", "inUse", "limit", "givenUp", OBEYING);
+            "instances",
+            "open",
+            "probing",
+            "succeeded",
+            "failed",
+            "refused",
+            "inUse",
+            "limit",
+            "givenUp",
+            "fallbacks",
+            OBEYING);
 
     private final List<GuardRegistry> registries = new CopyOnWriteArrayList<>();
     private final Deque<Map<String, GuardStatus>> samples = new ArrayDeque<>();
@@ -86,6 +96,7 @@ public final class GuardRows {
                 .with("succeeded", increase(now, before, GuardStatus::succeeded))
                 .with("failed", increase(now, before, GuardStatus::failed))
                 .with("refused", increase(now, before, status -> status.refusedOpen() + status.refusedFull()))
+                .with("fallbacks", increase(now, before, GuardStatus::fallbacks))
                 .with("inUse", now.inUse())
                 .with("limit", now.limit())
                 .with("givenUp", now.givenUp());

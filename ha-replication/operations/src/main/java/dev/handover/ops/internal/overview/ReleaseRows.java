@@ -10,6 +10,7 @@ import dev.handover.replication.internal.colours.ReleaseView.Switch;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 
 /** The tables {@code releases}, {@code colours}, {@code steps} and {@code signals} of a blue-green service. */
@@ -23,7 +24,7 @@ public final class ReleaseRows {
             SwitchStep.COMMIT,
             SwitchStep.DRAIN);
 
-    /** A signal is marked if its share of failures and refusals has grown by more. This decides nothing. */
+    /** A signal is marked if its share of failures, refusals and fallbacks has grown by more. This decides nothing. */
     private static final double MARKED = 0.05;
 
     private final ReleaseView view;
@@ -118,6 +119,7 @@ public final class ReleaseRows {
         row.with(side + "All", counts.all())
                 .with(side + "Failed", counts.failed())
                 .with(side + "Refused", counts.refused())
+                .with(side + "Fallbacks", counts.fallbacks())
                 .with(
                         side + "P99Micros",
                         counts.p99() == null ? null : counts.p99().toNanos() / 1000);
@@ -128,7 +130,8 @@ public final class ReleaseRows {
     }
 
     private static double badShare(Counts counts) {
-        return (double) (counts.failed() + counts.refused()) / Math.max(1, counts.all());
+        long fallbacks = Objects.requireNonNullElse(counts.fallbacks(), 0L);
+        return (double) (counts.failed() + counts.refused() + fallbacks) / Math.max(1, counts.all());
     }
 
     private void changes(List<Step> steps) {

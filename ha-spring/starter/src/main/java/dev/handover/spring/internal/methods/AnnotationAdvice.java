@@ -1,7 +1,5 @@
 package dev.handover.spring.internal.methods;
 
-import org.springframework.core.KotlinDetector;
-import org.springframework.aop.framework.AopProxyUtils;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -9,10 +7,12 @@ import java.util.Objects;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.core.KotlinDetector;
 import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
 
 /**

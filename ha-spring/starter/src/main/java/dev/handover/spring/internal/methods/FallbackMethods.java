@@ -1,12 +1,12 @@
 package dev.handover.spring.internal.methods;
 
-import java.util.Comparator;
 import dev.handover.guard.Guard;
 import dev.handover.guard.internal.GuardInternals;
 import dev.handover.spring.Guarded;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -100,7 +100,9 @@ final class FallbackMethods {
                     "Declare one for each type of exception in the same class, such as "
                             + (KotlinDetector.isSuspendingFunction(on.method())
                                     ? "suspend fun"
-                                    : isKotlin(on.method()) ? "fun" : on.method().getReturnType().getSimpleName())
+                                    : isKotlin(on.method())
+                                            ? "fun"
+                                            : on.method().getReturnType().getSimpleName())
                             + " " + name + "(" + parameters
                             + "Exception).");
         }
@@ -126,6 +128,7 @@ final class FallbackMethods {
                     arguments[arguments.length - 1] = original[original.length - 1]; // has the caller's context
                 }
                 arguments[parameters(fallback).length - 1] = given;
+                guard.internals().countFallback(failure);
                 Object receiver = receiver(fallback, invocation);
                 return ReturnKind.suspendsForFlow(fallback)
                         ? KotlinFlows.call(receiver, fallback, arguments)

@@ -68,7 +68,8 @@ final class KotlinFlows {
             own[last] = continuation;
             return ReflectionUtils.invokeMethod(function, target, own);
         });
-        return result.onErrorMap(UndeclaredThrowableException.class, UndeclaredThrowableException::getUndeclaredThrowable)
+        return result.onErrorMap(
+                        UndeclaredThrowableException.class, UndeclaredThrowableException::getUndeclaredThrowable)
                 .flatMapMany(flow -> ReactorFlowKt.asFlux(flow, context));
     }
 

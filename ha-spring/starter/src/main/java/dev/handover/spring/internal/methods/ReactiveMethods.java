@@ -1,6 +1,5 @@
 package dev.handover.spring.internal.methods;
 
-import org.reactivestreams.Publisher;
 import dev.handover.Registration;
 import dev.handover.jobs.internal.Job;
 import dev.handover.leadership.Leadership;
@@ -12,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ReactiveAdapter;
 import reactor.core.Exceptions;
@@ -98,7 +98,8 @@ final class ReactiveMethods {
                 } else if (KotlinDetector.isSuspendingFunction(method) && !(result instanceof Publisher)) {
                     // An inner aspect has answered in place of the function.
                     return result != null && ReturnKind.suspendsForFlow(method)
-                            ? Objects.requireNonNull(ReturnKind.adapter(result.getClass())).toPublisher(result)
+                            ? Objects.requireNonNull(ReturnKind.adapter(result.getClass()))
+                                    .toPublisher(result)
                             : Mono.justOrEmpty(result);
                 }
                 return adapter(method).toPublisher(result);

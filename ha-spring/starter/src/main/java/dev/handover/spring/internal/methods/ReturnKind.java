@@ -1,12 +1,12 @@
 package dev.handover.spring.internal.methods;
 
-import org.springframework.core.MethodParameter;
 import java.lang.reflect.Method;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.KotlinDetector;
+import org.springframework.core.MethodParameter;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.util.ClassUtils;
@@ -26,7 +26,8 @@ enum ReturnKind {
     private static final String FLOW = "kotlinx.coroutines.flow.Flow";
 
     /** Whether Spring can intercept suspending functions. */
-    static final boolean COROUTINES = isPresent("kotlinx.coroutines.reactor.MonoKt") && isPresent("kotlin.reflect.full.KClasses");
+    static final boolean COROUTINES =
+            isPresent("kotlinx.coroutines.reactor.MonoKt") && isPresent("kotlin.reflect.full.KClasses");
 
     private static boolean isPresent(String type) {
         return ClassUtils.isPresent(type, ReturnKind.class.getClassLoader());

@@ -1,0 +1,148 @@
+package dev.handover.takeover.bluegreen;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.handover.Tier;
+import dev.handover.guard.internal.GuardCounts;
+import dev.handover.takeover.bluegreen.SwitchAnalysis.Finding;
+import dev.handover.takeover.bluegreen.SwitchAnalysis.Verdict;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Every request succeeds and no breaker opens, so only the guard's fallbacks show the trouble. */
+@Tag(Tier.SLOW)
+class GuardCallsTest {
+    private static final GuardCounts WORKS = new GuardCounts(5, 0, 0, false);
+    private static final GuardCounts FALLS_BACK = new GuardCounts(0, 5, 5, false);
+
+    private PlayedSwitch played = new PlayedSwitch();
+
+    private Finding play(IntFunction<GuardCounts> callsOfASecond) {
+        played.guardCalls = second -> Map.of("partner", callsOfASecond.apply(second));
+        return played.play(300, monitor -> monitor.recordResponse("GET /pay", 1_000_000, 200));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20,60", "60,90", "300,90"})
+    void shouldRollBackAVersionThatOnlyFallsBack(int bakeSeconds, int rolledBack) {
+        played = new PlayedSwitch(Duration.ofSeconds(bakeSeconds));
+
+        Finding finding = play(second -> second > 0 ? FALLS_BACK : WORKS);
+
+        assertThat(finding.verdict()).isEqualTo(Verdict.FAIL);
+        assertThat(finding.reason())
+                .isEqualTo("fallbacks answer most calls of guard partner; before: 0 of 1500 calls fell back;"
+                        + " since: %d of %<d calls fell back".formatted(5 * rolledBack));
+        assertThat(played.second).isEqualTo(rolledBack);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1, 10, PASS", // outages that end
+        "1, 85, PASS",
+        "50, 70, PASS",
+        "40, 160, PASS",
+        "-1, 999, PASS", // the old version has the outage, too
+        "-200, 999, PASS",
+        "30, 999, FAIL"
+    })
+    void shouldCommitAGoodVersionInAnOutage(int from, int until, Verdict verdict) {
+        assertThat(play(second -> second >= from && second <= until ? FALLS_BACK : WORKS)
+                        .verdict())
+                .isEqualTo(verdict);
+    }
+
+    @Test
+    void shouldNotExcuseAVersionByAnOutageThatIsOver() {
+        assertThat(play(second -> second > 0 || second < -100 ? FALLS_BACK : WORKS)
+                        .verdict())
+                .isEqualTo(Verdict.FAIL);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-100, 999", "-100, 20", "10, 999", "70, 999"})
+    void shouldNotCountAGuardThatAnOperatorHasSwitched(int from, int until) {
+        Finding finding = play(second ->
+                second >= from && second <= until ? new GuardCounts(0, 5, 5, true) : second > 0 ? FALLS_BACK : WORKS);
+
+        assertThat(finding.verdict()).isEqualTo(Verdict.PASS);
+    }
+
+    @Test
+    void shouldNotCountAGuardWhoseBreakerWasOpenAtTheSwitch() {
+        played.openBreakers = second -> second >= 0 ? Set.of("partner") : Set.of();
+
+        assertThat(play(second -> second > 0 ? FALLS_BACK : WORKS).verdict()).isEqualTo(Verdict.PASS);
+    }
+
+    @Test
+    void shouldCommitAVersionThatAddsAFallbackForUsualFailures() {
+        assertThat(play(second -> new GuardCounts(1, 4, second > 0 ? 4 : 0, false))
+                        .verdict())
+                .isEqualTo(Verdict.PASS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, FAIL", "1, PASS"})
+    void shouldRejectANewGuardOnlyIfItNeverGetsAResult(int results, Verdict verdict) {
+        assertThat(play(second -> second > 0 ? new GuardCounts(results, 4, 4, false) : GuardCounts.NONE)
+                        .verdict())
+                .isEqualTo(verdict);
+    }
+
+    @Test
+    void shouldNotCompareWithAVersionThatCountsNoFallbacks() {
+        played.oldCountsFallbacks = false;
+
+        assertThat(play(second -> FALLS_BACK).verdict()).isEqualTo(Verdict.PASS);
+        assertThat(played.second).isEqualTo(60);
+    }
+
+    @Test
+    void shouldLeaveOutAnIgnoredGuard() {
+        played.ignored = List.of("guard part*");
+
+        assertThat(play(second -> second > 0 ? FALLS_BACK : WORKS).verdict()).isEqualTo(Verdict.PASS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.1, 0.05", "0.1, 0.3", "1, 0.3", "1, 0.7"})
+    void shouldTellEqualFromBrokenVersionsWhereFallbacksAreUsual(double callsPerSecond, double usual) {
+        SplittableRandom random = new SplittableRandom(1);
+        int[] rolledBack = new int[2];
+        for (int release = 0; release < 100; release++) {
+            int broken = release % 2;
+            played = new PlayedSwitch();
+            Finding finding = play(second -> {
+                int calls = random.nextDouble() < callsPerSecond ? 1 : 0;
+                int fallbacks = (second > 0 && broken == 1) || random.nextDouble() < usual ? calls : 0;
+                return new GuardCounts(calls - fallbacks, fallbacks, fallbacks, false);
+            });
+            rolledBack[broken] += finding.verdict() == Verdict.FAIL ? 1 : 0;
+        }
+
+        assertThat(rolledBack[0]).as("equal versions, of 50").isZero();
+        assertThat(rolledBack[1]).as("broken versions, of 50").isGreaterThanOrEqualTo(40);
+    }
+
+    @Test
+    void shouldReadWhatItWrites() {
+        Outcomes calls = new Outcomes(1, 0, 2, 3);
+        Map<String, GuardCalls> guards =
+                Map.of("guard a|b=c\n", new GuardCalls(calls, List.of(new Slice(7, calls, 0, 0)), true));
+        Fields fields = Fields.ofFormat(1);
+        assertThat(GuardCalls.decode(fields)).isNull();
+
+        GuardCalls.encode(guards, fields);
+
+        assertThat(GuardCalls.decode(Fields.decode(fields.encode(), 1))).isEqualTo(guards);
+    }
+}
