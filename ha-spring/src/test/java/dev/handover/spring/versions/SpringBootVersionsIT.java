@@ -107,11 +107,11 @@ class SpringBootVersionsIT {
         }
     }
 
-    private static boolean isBoot3(String boot) {
+    static boolean isBoot3(String boot) {
         return boot.startsWith("3.");
     }
 
-    private static String jsonOfThePage() throws IOException {
+    static String jsonOfThePage() throws IOException {
         Matcher block = Pattern.compile("```xml\n(<dependency>\\s*<groupId>tools\\.jackson.*?)```", Pattern.DOTALL)
                 .matcher(ProjectFiles.page("guides/spring.md"));
         assertThat(block.find()).as("the dependencies for JSON on the page").isTrue();
