@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Guarded functions and stored values, with the oldest and the newest Spring Boot and the Kotlin that each of them manages. */
+/** Guarded functions and stored values, with the oldest and the newest Spring Boot and the Kotlin of each. */
 @Timeout(900)
 @Tag(Tier.SPRING_VERSIONS)
 class KotlinIT {

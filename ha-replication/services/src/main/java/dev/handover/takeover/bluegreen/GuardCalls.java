@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The calls of one guard: in the old version before the switch, or in the new one during the bake time. In its
- * outcomes, {@code failed} are the calls that a fallback has answered, and {@code refused} other calls without a result.
+ * outcomes, {@code failed} are the calls that a fallback has answered, and {@code refused} other calls without a
+ * result.
  *
  * <p>A fallback turns a broken call into a good request, and one such as a 401 opens no breaker. A partner's outage
  * looks the same, so this rule waits as long as {@link BreakerEpisodes} does.

@@ -36,8 +36,8 @@ import tools.jackson.databind.json.JsonMapper;
  * <ul>
  *   <li>A field that this release does not know is ignored, and is lost if the value is written again. That is logged
  *       once, unless {@code @JsonIgnoreProperties} covers the field.
- *   <li>A missing field is null, 0 or false, so a new release reads the commands of an older one. In Kotlin, it gets its
- *       default argument, unless the codec has the application's own mapper.
+ *   <li>A missing field is null, 0 or false, so a new release reads the commands of an older one. In Kotlin, it gets
+ *       its default argument, unless the codec has the application's own mapper.
  *   <li>A subtype or an enum constant that this release does not know cannot be decoded.
  * </ul>
  *
