@@ -5,6 +5,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Redundancy;
 import dev.handover.Role;
+import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -58,8 +59,19 @@ public sealed interface HaEvent {
     /**
      * A step of a take-over (failover) by the reporting replica. {@code nanos} is its monotonic clock, for differences
      * only.
+     *
+     * @param silence in the step {@code SUSPECTED}, the time since the leader's last sign of life. It is zero in other
+     *     steps, and if an idle leader has ended between two heartbeats
      */
-    record TakeOver(Instant at, NodeId node, GroupId group, TakeOverStep step, long epoch, long nanos, String detail)
+    record TakeOver(
+            Instant at,
+            NodeId node,
+            GroupId group,
+            TakeOverStep step,
+            long epoch,
+            long nanos,
+            String detail,
+            Duration silence)
             implements HaEvent {}
 
     /** The steps of a leadership transfer, as the old leader sees them. */

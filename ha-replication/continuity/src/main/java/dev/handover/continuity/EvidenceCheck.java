@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code at}: when the new leader won, by its clock in UTC. Without a change of leader, when the event ended.
  *   <li>{@code suspectedMicros}, {@code wonMicros}, {@code recoveryMicros}: monotonic time from the loss of the old
  *       leader until it was suspected, until the new one won, and until it served.
+ *   <li>{@code readMicros}: the same until callers were served, if a read or the loss of the live colour has shown it.
  *   <li>{@code knownIndex}, {@code lostEntries}: how far the observer knew the log, and how much of that was lost.
  *   <li>{@code targetMicros}, {@code result}: the target, if there is one, and whether it was met.
  *   <li>{@code inSyncBefore}, {@code inSyncAfter}: the nodes with a copy before and after.

@@ -17,6 +17,7 @@ import dev.handover.continuity.internal.availability.AvailabilityProbe;
 import dev.handover.continuity.internal.availability.ProbeResults;
 import dev.handover.continuity.internal.clock.ClockSkewMonitor;
 import dev.handover.continuity.internal.dependency.BreakerMonitor;
+import dev.handover.continuity.internal.failover.ColourOutages;
 import dev.handover.continuity.internal.failover.EpochStart;
 import dev.handover.continuity.internal.failover.LeaderHistory;
 import dev.handover.continuity.internal.failover.PeerConnections;
@@ -79,6 +80,7 @@ final class FailoverRecorder implements Recorder {
     private final Targets targets;
     private final RebuildDetector rebuilds;
     private final StoreOutageDetector outages;
+    private final ColourOutages colours;
     private final PendingObservations observations = new PendingObservations();
     private final AvailabilityProbe reads;
     private volatile Function<GroupId, @Nullable CompletableFuture<?>> reader = group -> null;
@@ -122,6 +124,7 @@ final class FailoverRecorder implements Recorder {
                 AuditTrail.format(environment.currentTimeMillis()),
                 () -> look.schedule(0));
         incidents = new IncidentReporter(environment, self, targets, peers);
+        colours = new ColourOutages(environment, new ColourListener());
         budgets = new Budgets(environment, self, directory, incidents::budget);
         clocks = new ClockSkewMonitor(environment, self, peers);
         ownProfile = new ProfilePublisher(environment, self);
@@ -148,7 +151,26 @@ final class FailoverRecorder implements Recorder {
     }
 
     private @Nullable CompletableFuture<?> readThroughLeader(GroupId group) {
-        return reader.apply(group);
+        CompletableFuture<?> read = reader.apply(group);
+        return read == null ? null : read.thenCompose(answer -> colours.whenReachable(group));
+    }
+
+    @Override
+    public ColourOutages colours() {
+        return colours;
+    }
+
+    private final class ColourListener implements ColourOutages.Listener {
+        @Override
+        public void began(String service, NodeId last, @Nullable Duration silence) {
+            incidents.colourLost(service, last, silence);
+        }
+
+        @Override
+        public void ended(String service) {
+            incidents.colourServes(service);
+            look.schedule(LeaderHistory.OWN_DELAY_NANOS);
+        }
     }
 
     @Override
@@ -259,7 +281,7 @@ final class FailoverRecorder implements Recorder {
         if (event instanceof HaEvent.TakeOver step) {
             history(event.group()).stepped(step);
             if (step.step() == TakeOverStep.SUSPECTED || step.step() == TakeOverStep.WON) {
-                reads.suspect(event.group(), step.nanos());
+                reads.suspect(event.group(), step.nanos(), step.silence());
             }
         } else if (event instanceof HaEvent.ConfigurationChanged changed) {
             evidence.changed(event.group(), changed.configuration());
@@ -293,6 +315,7 @@ final class FailoverRecorder implements Recorder {
             readWhatIsWanted();
             look.schedule(LeaderHistory.OWN_DELAY_NANOS);
         }
+        colours.accept(event);
         incidents.happened(event, now);
     }
 
@@ -356,19 +379,12 @@ final class FailoverRecorder implements Recorder {
     }
 
     @Override
-    public void lostAtWork(GroupId group, long heardNanos) {
-        LeaderHistory known = groups.get(group);
-        if (known != null) {
-            known.lostAtWork(heardNanos);
-        }
-    }
-
-    @Override
     public void left(GroupId group) {
         groups.remove(group);
         evidence.left(group);
         outages.left(group);
         rebuilds.left(group);
+        colours.left(group);
         incidents.left(group);
         readWhatIsWanted();
     }
@@ -390,7 +406,7 @@ final class FailoverRecorder implements Recorder {
             long nowNanos = environment.nanoTime();
             long wait = outages.collect(reads, nowNanos, observations);
             for (LeaderHistory history : groups.values()) {
-                wait = Math.min(wait, history.collect(now, peers, reads, nowNanos, due));
+                wait = Math.min(wait, history.collect(now, peers, reads, colours, nowNanos, due));
             }
             wait = Math.min(wait, observations.collect(now, nowNanos, due));
             if (due.isEmpty() && exists) {
@@ -410,9 +426,10 @@ final class FailoverRecorder implements Recorder {
             publishCheckpoint(content, due);
             for (Failover failover : due) {
                 Failover.Measured measured = failover.measured();
-                if (measured != null
-                        && !peers.hasMet(failover.from())) { // its reads count only from their first answer
+                // The reads of this process count only from their first answer.
+                if (measured != null && failover.failure() == Failure.KILLED && !peers.hasMet(failover.from())) {
                     Duration outage = Duration.of(measured.recoveryMicros(), ChronoUnit.MICROS);
+                    incidents.startedInOutage(failover, Duration.of(measured.servingMicros(), ChronoUnit.MICROS));
                     if (outage.compareTo(targets.shortest()) > 0) {
                         budgets.startedInOutage(outage);
                     }

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A failover begins with the old leader's last sign of life, or with the end of its connection if it was killed
  *       while idle. A leadership transfer begins when the new leader learns that it leads. Both end when a read is
- *       answered, or without a target when the new leader serves.
+ *       answered, or without a target when the new leader serves. If the live colour of a blue-green service has no
+ *       instance then, a failover ends when an instance takes traffic again.
  *   <li>With a target, a node reads up to 64 groups each second in turn. After it suspects a leader, it reads every
  *       three milliseconds until it gets an answer.
  *   <li>A rebuilt replica is measured from its first connection until it is in sync.

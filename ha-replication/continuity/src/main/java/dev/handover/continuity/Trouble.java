@@ -26,7 +26,7 @@ public record Trouble(
         String detail) {
     /** The kinds of troubles. Later releases may add constants. */
     public enum Kind {
-        /** A group has no leader that answers. */
+        /** A group has no leader that answers. It begins with the last sign of life of the old one. */
         LEADER_LOST("leader-lost", "leader lost"),
         /** A replica is missing for more than a minute, or while something else is wrong. */
         REDUNDANCY("redundancy", "replica missing"),
@@ -43,7 +43,9 @@ public record Trouble(
         /** An {@link ErrorBudget} is used up quickly. */
         BUDGET("budget", "error budget burns"),
         /** A disposable group has continued from its most recent copy, and later changes may be lost. */
-        RESTARTED("restarted", "restarted, changes may be lost");
+        RESTARTED("restarted", "restarted, changes may be lost"),
+        /** The live colour of a blue-green service has no instance, so a load balancer finds none. */
+        COLOUR_LOST("colour-lost", "live colour lost");
 
         private final String id;
         private final String title;

@@ -91,7 +91,7 @@ enum HandoverMeter {
     TAKE_OVER(
             "handover.takeover",
             "seconds",
-            "duration of failovers to this node, from suspecting the old leader to serving",
+            "duration of failovers to this node, from the last sign of life of the old leader to serving",
             "group",
             "node"),
     TRANSFER_PAUSE(

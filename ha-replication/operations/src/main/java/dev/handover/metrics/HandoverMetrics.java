@@ -259,7 +259,7 @@ public final class HandoverMetrics implements MeterBinder, AutoCloseable {
         private void takeOver(HaEvent.TakeOver step) {
             if (step.step() == TakeOverStep.SUSPECTED) {
                 suspected = true;
-                suspectedNanos = step.nanos();
+                suspectedNanos = step.nanos() - step.silence().toNanos();
             } else if (step.step() == TakeOverStep.LOST) {
                 suspected = false;
             } else if (step.step() == TakeOverStep.SERVING && suspected) {

@@ -77,7 +77,7 @@ public final class OpsModel implements AutoCloseable {
     private final HaNode node;
     private final Environment environment;
     private final OpsHealth health;
-    private final Timeline timeline = new Timeline(MAX_EVENTS);
+    private final Timeline timeline;
     private final Map<String, LeadershipSource> elections = new ConcurrentSkipListMap<>();
     private final List<Supplier<List<OpsItem>>> items = new CopyOnWriteArrayList<>();
     private final List<OpsHandler> actions = new CopyOnWriteArrayList<>();
@@ -108,6 +108,7 @@ public final class OpsModel implements AutoCloseable {
     private OpsModel(HaNode node, Duration confirmTimeout, Duration reuse) {
         this.node = node;
         environment = node.internals().environment();
+        timeline = new Timeline(MAX_EVENTS, group -> node.internals().colours().whyJobWaits(group) != null);
         pauses = new Pauses(environment.nanoTime());
         health = new OpsHealth(node, elections, services, confirmTimeout, reuse);
         verdict = new NodeVerdict(node, environment);

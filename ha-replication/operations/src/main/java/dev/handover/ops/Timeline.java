@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ final class Timeline {
     private static final Pattern LOG_ID = Pattern.compile("/[0-9a-f]{8}\\b");
 
     private final int capacity;
+    private final Predicate<GroupId> isHeldBack;
     private final Deque<OpsEvent> lines = new ArrayDeque<>();
     private final Map<GroupId, Long> suspectedNanos = new HashMap<>();
     private final Map<GroupId, Long> transferredNanos = new HashMap<>();
@@ -38,7 +40,9 @@ final class Timeline {
     private final Map<GroupId, Boolean> leaderReached = new HashMap<>();
     private long sequence;
 
-    Timeline(int capacity) {
+    /** @param isHeldBack whether this node would not do the work of a group's leader, because of its colour */
+    Timeline(int capacity, Predicate<GroupId> isHeldBack) {
+        this.isHeldBack = isHeldBack;
         this.capacity = capacity;
     }
 
@@ -172,7 +176,7 @@ final class Timeline {
 
     private void takeOver(HaEvent.TakeOver step) {
         if (step.step() == TakeOverStep.SUSPECTED) {
-            suspectedNanos.put(step.group(), step.nanos());
+            suspectedNanos.put(step.group(), step.nanos() - step.silence().toNanos());
         } else if (step.step() == TakeOverStep.LOST) {
             suspectedNanos.remove(step.group());
         } else if (step.step() == TakeOverStep.SERVING) {
@@ -180,6 +184,9 @@ final class Timeline {
             leaders.put(step.group(), step.node());
             if (from == null) {
                 add(step, OpsLevel.OK, "leader", step.node() + " leads epoch " + step.epoch());
+            } else if (isHeldBack.test(step.group())) { // callers still wait, so the duration is not known
+                String text = step.node() + " took over, epoch " + step.epoch() + ", but its colour is not live";
+                add(step, OpsLevel.WARN, TAKE_OVER, text);
             } else {
                 add(
                         step.at(),

@@ -7,6 +7,7 @@ import dev.handover.continuity.Dependencies;
 import dev.handover.continuity.Dependency;
 import dev.handover.continuity.DrillOptions;
 import dev.handover.continuity.internal.audit.EvidenceScope;
+import dev.handover.continuity.internal.failover.ColourOutages;
 import dev.handover.continuity.internal.support.DrillHost;
 import dev.handover.continuity.internal.support.ProfileHost;
 import dev.handover.coordination.RecordStore;
@@ -88,13 +89,8 @@ public interface Recorder extends Consumer<HaEvent>, Continuity.Source, AutoClos
      */
     void led(GroupId group, long epoch, long index, long timestamp, byte[] reason, long knownIndex);
 
-    /**
-     * Reports that a leader is suspected whose last commands are not committed yet. Such a leader sends continuously,
-     * so it was lost when its last message arrived. This runs during a failover, so it must not use lambdas.
-     *
-     * @param heardNanos when the last message of the leader arrived, by the monotonic clock
-     */
-    void lostAtWork(GroupId group, long heardNanos);
+    /** Returns where blue-green services report their live instances. */
+    ColourOutages colours();
 
     /** Reports that the node has left the group. */
     void left(GroupId group);

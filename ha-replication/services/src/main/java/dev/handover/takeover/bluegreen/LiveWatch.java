@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 
 /** Detects that the live colour cannot serve, and that the wanted version can serve again. Used on the loop. */
@@ -31,6 +32,7 @@ final class LiveWatch {
     /** Since when each process of the wanted version has been ready. */
     private final Map<UUID, Long> readySince = new HashMap<>();
 
+    private Set<NodeId> published = Set.of();
     private long liveSinceNanos;
     private long outageNanos;
     private boolean warned;
@@ -87,6 +89,15 @@ final class LiveWatch {
         ready.forEach(process -> readySince.putIfAbsent(process, now));
     }
 
+    /** An instance of the live colour reports no outage, which it cannot tell from a stop of the whole service. */
+    private void publish(SwitchRecord record, Set<NodeId> serving) {
+        boolean isOwnColour = record.live().equals(instance.colour());
+        if (!serving.equals(published) && !(serving.isEmpty() && isOwnColour)) {
+            published = serving;
+            instance.claim().publishLiveInstances(serving);
+        }
+    }
+
     void tick(SwitchRecord record, Evidence evidence) {
         long now = instance.now();
         watchWanted(record, evidence, now);
@@ -106,6 +117,11 @@ final class LiveWatch {
         }
         if (!live.isEmpty() && evidence.complete()) {
             versions = String.join(",", evidence.versionsOf(record.live()));
+        }
+        if (evidence.complete() && !followsOtherSite) {
+            publish(
+                    record,
+                    live.stream().filter(node -> !evidence.refusesTraffic(node)).collect(Collectors.toSet()));
         }
         boolean excused = !evidence.complete() || followsOtherSite || record.generation() != generation;
         if (excused || !live.isEmpty()) {

@@ -56,7 +56,8 @@ public record Failover(
      * @param servingMicros when the new leader served: the recovery time
      * @param knownIndex index up to which the observer had applied the log before the new leader's first entry
      * @param lostEntries how many of these entries the new leader's log does not have
-     * @param readMicros when a read of the observer was answered again; null if it had not sent one
+     * @param readMicros when callers were served again: a read of the observer was answered, and the live colour had an
+     *     instance. Null if it had sent no read, and the live colour was not lost
      */
     public record Measured(
             @Nullable Long suspectedMicros,
@@ -87,6 +88,21 @@ public record Failover(
     /** Returns whether the group has continued from a copy that may lack an unknown number of writes. */
     public boolean mayHaveLostWrites() {
         return detail.startsWith("restarted with the state of");
+    }
+
+    /** Returns this failover, after whose new leader the callers have waited for another time. */
+    public Failover prolonged(long nanos) {
+        if (measured == null || nanos == 0) {
+            return this;
+        }
+        Measured longer = new Measured(
+                measured.suspectedMicros,
+                measured.wonMicros,
+                measured.servingMicros,
+                measured.knownIndex,
+                measured.lostEntries,
+                Math.max(measured.recoveryMicros(), measured.servingMicros + nanos / 1000));
+        return new Failover(failure, drill, group, from, to, epoch, at, longer, detail, observer);
     }
 
     Identity identity() {

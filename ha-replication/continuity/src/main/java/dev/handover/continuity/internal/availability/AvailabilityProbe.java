@@ -106,10 +106,12 @@ public final class AvailabilityProbe implements AutoCloseable {
     /**
      * Reports that the leader may be lost. If the group is watched, it is read in short intervals until a read is
      * answered.
+     *
+     * @param silence for how long the leader had not served at that time
      */
-    public void suspect(GroupId group, long sinceNanos) {
+    public void suspect(GroupId group, long sinceNanos, Duration silence) {
         ProbeResults reads = groups.get(group);
-        if (reads != null && reads.suspect(sinceNanos)) {
+        if (reads != null && reads.suspect(sinceNanos, silence.toNanos())) {
             hurried(group, reads);
         }
     }

@@ -63,13 +63,15 @@ public final class ProbeResults {
     }
 
     /** Records that the leader may be lost, and returns whether it was not suspected before. */
-    synchronized boolean suspect(long sinceNanos) {
+    synchronized boolean suspect(long sinceNanos, long silentNanos) {
         boolean isNew = suspectedNanos == null;
         if (isNew) {
             suspectedNanos = sinceNanos;
         }
-        if (waitingNanos == null || waitingNanos - sinceNanos > 0) {
-            waitingNanos = sinceNanos;
+        long unanswered = measuredSinceNanos == null ? 0 : Math.max(0, sinceNanos - answeredNanos);
+        long lostNanos = sinceNanos - Math.min(silentNanos, unanswered);
+        if (waitingNanos == null || waitingNanos - lostNanos > 0) {
+            waitingNanos = lostNanos;
         }
         return isNew;
     }

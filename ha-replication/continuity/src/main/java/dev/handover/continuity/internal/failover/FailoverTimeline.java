@@ -9,13 +9,12 @@ import dev.handover.event.HaEvent.TakeOverStep;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** What this node has seen of one change of the leader: the reason and the times, from its own steps. */
 public final class FailoverTimeline {
-    private static final Pattern SILENCE = Pattern.compile("nothing was heard from the leader for ([0-9]{1,9}) ms");
+    private static final Pattern SILENCE = Pattern.compile("nothing was heard from the leader for [0-9]+ ms");
     private static final String GONE = "its process is gone";
     private static final String STOPS = " stops";
     /** A connection that broke longer before the suspicion is unrelated to it. */
@@ -25,7 +24,6 @@ public final class FailoverTimeline {
     private static final long OUTLIVED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final EpochStart led;
-    private final @Nullable Long afterNanos;
     private final @Nullable TakeOver firstSuspicion;
     private final @Nullable TakeOver lastSuspicion;
     private final @Nullable TakeOver won;
@@ -41,7 +39,6 @@ public final class FailoverTimeline {
     FailoverTimeline(
             EpochStart led, List<TakeOver> steps, @Nullable Long afterNanos, BiPredicate<Long, Long> keptLeader) {
         this.led = led;
-        this.afterNanos = afterNanos;
         TakeOver first = null;
         TakeOver last = null;
         TakeOver leading = null;
@@ -112,22 +109,14 @@ public final class FailoverTimeline {
         return led.isHandOver() || lastSuspicion == null ? led.reason() : lastSuspicion.detail();
     }
 
-    /**
-     * Returns the measurements; null if this process has not seen the old leader, or not seen its loss.
-     *
-     * @param lostAtWork when the last message of each leader arrived that was lost while it was sending commands
-     */
+    /** Returns the measurements; null if this process has not seen the old leader, or not seen its loss. */
     @Nullable
-    Measured measured(NodeId from, PeerConnections peers, List<Long> lostAtWork, @Nullable ProbeResults reads) {
+    Measured measured(NodeId from, PeerConnections peers, @Nullable ProbeResults reads) {
         TakeOver begin = led.isHandOver() ? won : firstSuspicion;
         if (begin == null || !peers.hasMet(from)) {
             return null;
         }
         long beginNanos = begin.nanos() - noticedAfterNanos(begin, peers.lostNanos(from));
-        if (!led.isHandOver()) {
-            long heardNanos = lastMessageNanos(begin.nanos(), lostAtWork, beginNanos);
-            beginNanos = heardNanos - beginNanos < 0 ? heardNanos : beginNanos;
-        }
         Long served = reads == null ? null : reads.servedAgainNanos(won == null ? begin.nanos() : won.nanos());
         return new Measured(
                 led.isHandOver() ? null : micros(beginNanos, begin.nanos()),
@@ -138,27 +127,10 @@ public final class FailoverTimeline {
                 served == null ? null : micros(beginNanos, served));
     }
 
-    /**
-     * Returns when the last message of this leader arrived, if it was sending commands. The kernel closes the
-     * connections of a dead process late, but such a leader sends messages until it dies.
-     */
-    private long lastMessageNanos(long suspectedNanos, List<Long> lostAtWork, long otherwise) {
-        long heard = otherwise;
-        for (long each : lostAtWork) {
-            long before = suspectedNanos - each;
-            boolean isThisLeader = afterNanos == null || each - afterNanos > 0;
-            heard = before >= 0 && before < BROKEN_BEFORE_NANOS && isThisLeader ? each : heard; // the last one counts
-        }
-        return heard;
-    }
-
     private long noticedAfterNanos(TakeOver begin, @Nullable Long brokenNanos) {
-        Matcher silence = SILENCE.matcher(begin.detail());
-        if (begin.step() == TakeOverStep.SUSPECTED && silence.matches()) {
-            return TimeUnit.MILLISECONDS.toNanos(Long.parseLong(silence.group(1)));
-        }
         long before = brokenNanos == null ? 0 : begin.nanos() - brokenNanos;
-        return !led.isHandOver() && before > 0 && before < BROKEN_BEFORE_NANOS ? before : 0;
+        boolean isRelated = !led.isHandOver() && before < BROKEN_BEFORE_NANOS;
+        return Math.max(begin.silence().toNanos(), isRelated ? before : 0);
     }
 
     private static long micros(long fromNanos, long toNanos) {

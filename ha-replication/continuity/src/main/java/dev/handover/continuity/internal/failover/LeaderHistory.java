@@ -55,8 +55,6 @@ public final class LeaderHistory {
     private final Deque<EpochStart> waiting = new ArrayDeque<>();
     private final Deque<TakeOver> steps = new ArrayDeque<>();
     private final NavigableMap<Long, LeaderSeen> leaders = new TreeMap<>();
-    /** When the last message of each leader arrived that was lost while it was sending commands. */
-    private final Deque<Long> lostAtWork = new ArrayDeque<>();
     /** The leadership before the waiting ones. */
     private @Nullable EpochStart before;
 
@@ -117,21 +115,19 @@ public final class LeaderHistory {
         }
     }
 
-    /** Adds the time at which the last message of a lost leader arrived. */
-    public synchronized void lostAtWork(long heardNanos) {
-        lostAtWork.addLast(heardNanos);
-        if (lostAtWork.size() > MAX_KEPT) {
-            lostAtWork.removeFirst();
-        }
-    }
-
     /**
-     * Collects what has to be recorded now, and discards what is already recorded.
+     * Collects what has to be recorded now, and discards what is already recorded. A failover that leaves the live
+     * colour without an instance is not over, and is recorded when an instance takes traffic again.
      *
      * @return nanoseconds until the next call is necessary; {@code CoalescingTimer.NEVER} if nothing waits
      */
     public synchronized long collect(
-            AuditTrail trail, PeerConnections peers, AvailabilityProbe reads, long nowNanos, List<Failover> due) {
+            AuditTrail trail,
+            PeerConnections peers,
+            AvailabilityProbe reads,
+            ColourOutages colours,
+            long nowNanos,
+            List<Failover> due) {
         List<Failover> found = new ArrayList<>();
         int ready = 0;
         long wait = CoalescingTimer.NEVER;
@@ -155,9 +151,11 @@ public final class LeaderHistory {
                     && !isRoutine(led, trail)) {
                 settled = false;
                 long delay = seen.isOwn() ? OWN_DELAY_NANOS : OTHERS_DELAY_NANOS;
-                long left = delay - (nowNanos - led.seenNanos());
-                if (!open) {
-                    found.add(failover(led, seen, from, to, peers, reads.found(group)));
+                Long waited = led.isHandOver() ? Long.valueOf(0) : colours.nanosAfter(group, led.seenNanos());
+                long left = waited == null ? 0 : delay - (nowNanos - led.seenNanos() - waited);
+                if (!open && waited != null) {
+                    found.add(failover(led, seen, from, to, peers, reads.found(group))
+                            .prolonged(waited));
                     ready = left <= 0 ? found.size() : ready; // earlier ones are recorded with this one
                 }
                 wait = left > 0 ? Math.min(wait, left) : wait;
@@ -240,7 +238,7 @@ public final class LeaderHistory {
                 to,
                 identity.epoch(),
                 Instant.ofEpochMilli(identity.atMillis()),
-                led.isSiteLost() ? null : seen.measured(from, peers, List.copyOf(lostAtWork), reads),
+                led.isSiteLost() ? null : seen.measured(from, peers, reads),
                 led.isSiteLost() ? led.reason() : seen.detail(), // the reason has the most that was lost
                 self);
     }

@@ -99,7 +99,7 @@ final class ClueCollector {
             Cause cause = failure == Failure.KILLED
                     ? Cause.PROCESS_ENDED
                     : failure == Failure.STOPPED ? Cause.DEPLOYMENT : Cause.CONNECTION;
-            add(cause, at, leader, step.detail());
+            add(cause, at.minus(step.silence()), leader, step.detail());
         } else if (event instanceof HaEvent.PeerConnection connection && connection.lost() != null) {
             add(
                     Cause.CONNECTION,

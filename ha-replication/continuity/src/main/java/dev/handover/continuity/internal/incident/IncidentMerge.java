@@ -228,7 +228,7 @@ public final class IncidentMerge {
     private static boolean isConsequence(Trouble trouble) {
         return switch (trouble.kind()) {
             case BREAKER, BUDGET, ROLLED_BACK, RESTARTED -> true;
-            case LEADER_LOST, REDUNDANCY, STORE, REPLICA_STOPPED, DISK_FULL -> false;
+            case LEADER_LOST, COLOUR_LOST, REDUNDANCY, STORE, REPLICA_STOPPED, DISK_FULL -> false;
         };
     }
 

@@ -7,6 +7,7 @@ import dev.handover.continuity.ErrorBudget;
 import dev.handover.continuity.Incident;
 import dev.handover.continuity.Targets;
 import dev.handover.continuity.Trouble;
+import dev.handover.continuity.internal.audit.Failover;
 import dev.handover.continuity.internal.failover.PeerConnections;
 import dev.handover.continuity.internal.incident.TroubleTracker.Reportable;
 import dev.handover.continuity.internal.support.CoalescingTimer;
@@ -187,6 +188,28 @@ public final class IncidentReporter implements AutoCloseable {
                 environment.now(),
                 environment.nanoTime(),
                 budget.toString());
+        look.schedule(SOON_NANOS);
+    }
+
+    /**
+     * Reports that the live colour of a service has lost its last instance.
+     *
+     * @param silence the time since the last sign of life of that instance; null if it has not failed
+     */
+    public void colourLost(String service, NodeId last, @Nullable Duration silence) {
+        Instant since = environment.now().minus(silence == null ? Duration.ZERO : silence);
+        troubles.colourLost(service, last, since, environment.nanoTime(), silence != null);
+        look.schedule(SOON_NANOS);
+    }
+
+    public void colourServes(String service) {
+        troubles.colourServes(service, environment.now());
+        look.schedule(SOON_NANOS);
+    }
+
+    /** Reports a failover from a leader that was lost before this process started. */
+    public void startedInOutage(Failover failover, Duration outage) {
+        troubles.failedOver(failover, outage, environment.nanoTime());
         look.schedule(SOON_NANOS);
     }
 

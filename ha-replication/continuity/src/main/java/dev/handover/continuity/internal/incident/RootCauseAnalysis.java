@@ -54,7 +54,8 @@ public final class RootCauseAnalysis {
     private void add(Trouble trouble) {
         Clue cause =
                 switch (trouble.kind()) {
-                    case LEADER_LOST, REDUNDANCY -> missing.add(trouble.about()) ? ofMissing(trouble) : null;
+                    case LEADER_LOST, COLOUR_LOST, REDUNDANCY ->
+                        missing.add(trouble.about()) ? ofMissing(trouble) : null;
                     case STORE -> isCutOff(trouble) ? null : itself(Cause.STORE, trouble);
                     case REPLICA_STOPPED -> itself(Cause.FAULT, trouble);
                     case RESTARTED -> itself(Cause.PROCESS_ENDED, trouble);

@@ -6,6 +6,7 @@ import dev.handover.Redundancy;
 import dev.handover.Role;
 import dev.handover.continuity.Trouble;
 import dev.handover.continuity.Trouble.Kind;
+import dev.handover.continuity.internal.audit.Failover;
 import dev.handover.continuity.internal.support.CoalescingTimer;
 import dev.handover.continuity.internal.support.RecordText;
 import dev.handover.event.HaEvent;
@@ -46,7 +47,9 @@ public final class TroubleTracker {
     private static final class Running {
         final Kind kind;
         final Instant from;
+        /** When it was noticed, which can be long after its beginning. */
         final long fromNanos;
+
         final String subject;
         final @Nullable NodeId about;
         final String detail;
@@ -97,7 +100,7 @@ public final class TroubleTracker {
 
     /** Returns whether each subject is a trouble of its own. Other kinds combine the groups that have them. */
     public static boolean isNamed(Kind kind) {
-        return kind == Kind.BREAKER || kind == Kind.BUDGET;
+        return kind == Kind.BREAKER || kind == Kind.BUDGET || kind == Kind.COLOUR_LOST;
     }
 
     /** Returns the last known leader of the group. */
@@ -110,7 +113,8 @@ public final class TroubleTracker {
         String group = event.group().value();
         if (event instanceof HaEvent.TakeOver step) {
             if (step.step() == TakeOverStep.SUSPECTED) {
-                begin(Kind.LEADER_LOST, group, at, step.nanos(), leaders.get(event.group()), step.detail());
+                Instant lastSign = at.minus(step.silence());
+                begin(Kind.LEADER_LOST, group, lastSign, step.nanos(), leaders.get(event.group()), step.detail());
             } else if (step.step() == TakeOverStep.SERVING) {
                 counts(Kind.LEADER_LOST, group);
                 end(Kind.LEADER_LOST, group, at);
@@ -163,6 +167,37 @@ public final class TroubleTracker {
     /** Records that an error budget has begun or ceased to burn. */
     synchronized void budget(String name, boolean burns, Instant at, long nowNanos, String detail) {
         toggle(Kind.BUDGET, name, burns, at, nowNanos, null, detail);
+    }
+
+    /**
+     * Records that the live colour of a service has no instance.
+     *
+     * @param isCertain whether it counts even if it is over in a moment
+     */
+    synchronized void colourLost(String service, NodeId last, Instant at, long nowNanos, boolean isCertain) {
+        begin(Kind.COLOUR_LOST, service, at, nowNanos, last, "no instance of service " + service + " takes traffic");
+        if (isCertain) {
+            counts(Kind.COLOUR_LOST, service);
+        }
+    }
+
+    synchronized void colourServes(String service, Instant at) {
+        end(Kind.COLOUR_LOST, service, at);
+    }
+
+    /** Records a failover that is over, and whose beginning no running node has seen. */
+    synchronized void failedOver(Failover failover, Duration outage, long nowNanos) {
+        if (over.stream()
+                .noneMatch(known ->
+                        known.kind == Kind.LEADER_LOST && failover.from().equals(known.about))) {
+            String group = failover.group().value();
+            Instant from = failover.at().minus(outage);
+            Running trouble = new Running(Kind.LEADER_LOST, group, from, nowNanos, failover.from(), failover.detail());
+            trouble.open.add(group);
+            trouble.subjects = 1;
+            trouble.counts = true;
+            end(trouble, group, failover.at());
+        }
     }
 
     /** Ends the troubles of a group that the node has left, because it can no longer observe them. */

@@ -40,8 +40,8 @@ class AvailabilityProbeTest {
     void shouldMeasureFromTheSuspicionToTheFirstAnswerOfTheNewLeader() {
         read(0, 1);
         assertThat(reads.ask(1000 * MILLI, 8)).isTrue(); // the old leader has it
-        assertThat(reads.suspect(1010 * MILLI)).isTrue();
-        assertThat(reads.suspect(1012 * MILLI)).as("known").isFalse();
+        assertThat(reads.suspect(1010 * MILLI, 0)).isTrue();
+        assertThat(reads.suspect(1012 * MILLI, 0)).as("known").isFalse();
         reads.answered(1000 * MILLI, 1013 * MILLI, MIDNIGHT + 1013);
         assertThat(reads.isSuspected()).as("it was confirmed before").isTrue();
         assertThat(reads.ask(1015 * MILLI, 8)).isTrue();

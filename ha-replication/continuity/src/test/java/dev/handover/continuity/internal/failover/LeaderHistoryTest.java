@@ -34,6 +34,8 @@ class LeaderHistoryTest {
 
     private final LeaderHistory history = new LeaderHistory(GROUP, B, true);
 
+    private final ColourOutages colours = new ColourOutages(Environment.SYSTEM, null); // has no service
+
     @BeforeEach
     void suspectAndLose() {
         history.leads(4, A, "added [b/1]");
@@ -73,7 +75,9 @@ class LeaderHistoryTest {
     }
 
     private void step(long millis, TakeOverStep step, long epoch, String detail) {
-        history.stepped(new TakeOver(Instant.ofEpochMilli(millis), B, GROUP, step, epoch, millis * MILLI, detail));
+        Duration silence = Duration.ofMillis(detail.equals(SILENT) ? 2000 : 0);
+        history.stepped(
+                new TakeOver(Instant.ofEpochMilli(millis), B, GROUP, step, epoch, millis * MILLI, detail, silence));
     }
 
     private Failover failover(long millis, NodeId from, NodeId to) {
@@ -85,7 +89,7 @@ class LeaderHistoryTest {
         AvailabilityFile file = new AvailabilityFile(Environment.SYSTEM, B, directory);
         AvailabilityProbe reads = new AvailabilityProbe(Environment.SYSTEM, group -> null, Duration.ofSeconds(1), file);
         List<Failover> due = new ArrayList<>();
-        history.collect(AuditTrail.begin(0), peers, reads, (millis + 5000) * MILLI, due);
+        history.collect(AuditTrail.begin(0), peers, reads, colours, (millis + 5000) * MILLI, due);
         assertThat(due).hasSize(1);
         return due.get(0);
     }
@@ -100,7 +104,7 @@ class LeaderHistoryTest {
         AvailabilityFile file = new AvailabilityFile(Environment.SYSTEM, B, directory);
         AvailabilityProbe reads = new AvailabilityProbe(Environment.SYSTEM, group -> null, Duration.ofSeconds(1), file);
         List<Failover> due = new ArrayList<>();
-        history.collect(AuditTrail.begin(0), new PeerConnections(), reads, 50_000 * MILLI, due);
+        history.collect(AuditTrail.begin(0), new PeerConnections(), reads, colours, 50_000 * MILLI, due);
 
         assertThat(due).singleElement().satisfies(restart -> {
             assertThat(restart.from()).isEqualTo(A);
@@ -119,7 +123,7 @@ class LeaderHistoryTest {
         AvailabilityFile file = new AvailabilityFile(Environment.SYSTEM, B, directory);
         AvailabilityProbe reads = new AvailabilityProbe(Environment.SYSTEM, group -> null, Duration.ofSeconds(1), file);
         List<Failover> due = new ArrayList<>();
-        history.collect(AuditTrail.begin(0), new PeerConnections(), reads, 50_000 * MILLI, due);
+        history.collect(AuditTrail.begin(0), new PeerConnections(), reads, colours, 50_000 * MILLI, due);
 
         assertThat(due).isEmpty();
     }

@@ -154,8 +154,16 @@ public sealed interface Effect {
      */
     record WriteThrough(long epoch, long previousEpoch, List<LogEntry> entries) implements OfLoneLeader {}
 
-    /** A step of a take-over (failover) by this replica. */
-    record TakeOver(TakeOverStep step, long epoch, String detail) implements Effect {}
+    /**
+     * A step of a take-over (failover) by this replica.
+     *
+     * @param wasAwaited whether a message of the suspected leader was due, so that its service has ended with the last
+     */
+    record TakeOver(TakeOverStep step, long epoch, String detail, boolean wasAwaited) implements Effect {
+        public TakeOver(TakeOverStep step, long epoch, String detail) {
+            this(step, epoch, detail, false);
+        }
+    }
 
     /**
      * A step of the leadership transfer that was requested with this id (R18).

@@ -36,11 +36,12 @@ final class FailoverCandidate {
 
     void suspectLeader(String why) {
         if (!following.suspects()) {
+            boolean wasAwaited = following.awaitsLeader();
             following.suspect();
             Configuration configuration = agent.configuration();
             if (configuration != null && configuration.isInSync(state.self)) {
                 suspicionTold = true;
-                state.effects.add(new Effect.TakeOver(TakeOverStep.SUSPECTED, state.highestEpoch, why));
+                state.effects.add(new Effect.TakeOver(TakeOverStep.SUSPECTED, state.highestEpoch, why, wasAwaited));
             }
         }
         consider();

@@ -178,6 +178,11 @@ final class FollowerRole {
         return !resting && state.now - lastHeardNanos > nanos;
     }
 
+    /** Returns whether a message is due. A leader sends continuously until its entries are committed. */
+    boolean awaitsLeader() {
+        return silentFor(state.options.quietNanos()) || !resting && state.log.lastIndex() > state.commitIndex;
+    }
+
     /** Part of a message from the leader's node has arrived. */
     void receiving() {
         if (!suspected) {

@@ -1,7 +1,9 @@
 package dev.handover.replication.internal.colours;
 
 import dev.handover.GroupId;
+import dev.handover.NodeId;
 import dev.handover.Registration;
+import dev.handover.continuity.internal.failover.ColourOutages;
 import dev.handover.internal.Environment;
 import dev.handover.replication.internal.runs.Move;
 import dev.handover.replication.internal.runs.NodeRuns;
@@ -29,6 +31,7 @@ public final class ColourClaims {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Set<GroupId> jobs = new ConcurrentSkipListSet<>();
     private final NodeRuns runs;
+    private volatile @Nullable ColourOutages outages;
 
     /**
      * A run on a colour that is no longer live.
@@ -112,6 +115,14 @@ public final class ColourClaims {
             view = source;
         }
 
+        /** Publishes the instances of the live colour that accept traffic, for the records of failovers. */
+        public void publishLiveInstances(Set<NodeId> instances) {
+            ColourOutages target = outages;
+            if (target != null) {
+                target.liveInstances(service, this::covers, instances);
+            }
+        }
+
         /** Publishes whether another version than the wanted one serves. */
         public void publishStandIn(boolean value) {
             standIn = value;
@@ -120,6 +131,10 @@ public final class ColourClaims {
         @Override
         public void close() {
             claims.remove(this);
+            ColourOutages target = outages;
+            if (target != null) {
+                target.closed(service);
+            }
         }
     }
 
@@ -136,6 +151,11 @@ public final class ColourClaims {
         Claim claim = new Claim(service, named, namesNone);
         claims.add(claim);
         return claim;
+    }
+
+    /** Sets where the services report their live instances. Call it before the first is added. */
+    public void reportLiveInstancesTo(ColourOutages target) {
+        outages = target;
     }
 
     /** Declares the job of that name to its service, now or when that starts. */

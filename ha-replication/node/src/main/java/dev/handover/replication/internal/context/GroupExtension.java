@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a {@code NodeExtension} for one group. No method may block. {@link #committed}, {@link #led} and
- * {@link #leaderLost} run during a failover, so they use no lambdas. Any thread, except where noted.
+ * The part of a {@code NodeExtension} for one group. No method may block. {@link #committed} and {@link #led}
+ * run during a failover, so they use no lambdas. Any thread, except where noted.
  */
 public interface GroupExtension {
     /** Ignores all reports. */
@@ -52,11 +52,6 @@ public interface GroupExtension {
 
     /** Takes the first entry of a leadership, which is applied after this index. On the applier thread. */
     default void led(LogEntry barrier, long appliedIndex) {}
-
-    /**
-     * Notes that a leader with uncommitted entries is suspected, and when its last message arrived. On the event loop.
-     */
-    default void leaderLost(long heardNanos) {}
 
     /** Executes an effect of a leader that writes through. On the event loop. */
     default void execute(Effect.OfLoneLeader effect) {}

@@ -81,6 +81,7 @@ public final class ContinuityExtension implements NodeExtension {
                 recorder.silenceFrom(leader -> LastRenewal.age(DatabaseRegisters.of(database), leader));
             }
             node.events().subscribe(recorder);
+            node.colours().reportLiveInstancesTo(recorder.colours());
             recorder.notBefore(node.started());
             recorder.clock(node::wallClockMillis);
             recorder.start(node.configurationStore()::records);
@@ -152,11 +153,6 @@ public final class ContinuityExtension implements NodeExtension {
         @Override
         public void led(LogEntry barrier, long appliedIndex) {
             recorder.led(group, barrier.epoch(), barrier.index(), barrier.timestamp(), barrier.payload(), appliedIndex);
-        }
-
-        @Override
-        public void leaderLost(long heardNanos) {
-            recorder.lostAtWork(group, heardNanos);
         }
 
         @Override

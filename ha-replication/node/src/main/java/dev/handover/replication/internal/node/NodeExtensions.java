@@ -117,13 +117,6 @@ final class NodeExtensions implements NodeExtension {
         }
 
         @Override
-        public void leaderLost(long heardNanos) {
-            for (GroupExtension extension : parts) {
-                extension.leaderLost(heardNanos);
-            }
-        }
-
-        @Override
         public void execute(Effect.OfLoneLeader effect) {
             for (GroupExtension extension : parts) {
                 extension.execute(effect);

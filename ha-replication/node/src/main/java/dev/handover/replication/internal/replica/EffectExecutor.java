@@ -24,6 +24,7 @@ import dev.handover.replication.protocol.internal.Event;
 import dev.handover.replication.protocol.internal.ReplicaStatus;
 import dev.handover.replication.recovery.internal.CommittedPosition;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -201,16 +202,16 @@ public final class EffectExecutor {
     private void tookOver(Effect.TakeOver step) {
         GroupId group = replica.group();
         NodeId self = replica.self().node();
-        if (step.step() == HaEvent.TakeOverStep.SUSPECTED && core.lastIndex() > core.commitIndex()) {
-            replica.extensions().leaderLost(core.leaderHeardNanos());
-        }
+        long now = replica.environment().nanoTime();
+        long silentNanos = step.wasAwaited() ? Math.max(0, now - core.leaderHeardNanos()) : 0;
         replica.publish(new HaEvent.TakeOver(
                 replica.environment().now(),
                 self,
                 group,
                 step.step(),
                 step.epoch(),
-                replica.environment().nanoTime(),
-                step.detail()));
+                now,
+                step.detail(),
+                Duration.ofNanos(silentNanos)));
     }
 }

@@ -11,6 +11,7 @@ import dev.handover.NodeId;
 import dev.handover.Role;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.internal.context.ElectionLines;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -47,10 +48,12 @@ class EventLogTest {
         List<HaEvent> events = List.of(
                 new HaEvent.PeerConnection(now, NODE, GROUP, peer, null),
                 new HaEvent.RoleChanged(now, NODE, GROUP, Role.RECOVERING, Role.LEARNER, 6, "new group"),
-                new HaEvent.TakeOver(now, NODE, GROUP, HaEvent.TakeOverStep.WON, 7, 0, "transfer from b"),
-                new HaEvent.TakeOver(now, NODE, GROUP, HaEvent.TakeOverStep.SERVING, 7, 0, "barrier 3"),
-                new HaEvent.TakeOver(now, NODE, GROUP, HaEvent.TakeOverStep.WON, 9, 0, "take-over from b"),
-                new HaEvent.TakeOver(now, NODE, GROUP, HaEvent.TakeOverStep.SERVING, 9, 0, "barrier 5"));
+                new HaEvent.TakeOver(
+                        now, NODE, GROUP, HaEvent.TakeOverStep.WON, 7, 0, "transfer from b", Duration.ZERO),
+                new HaEvent.TakeOver(now, NODE, GROUP, HaEvent.TakeOverStep.SERVING, 7, 0, "barrier 3", Duration.ZERO),
+                new HaEvent.TakeOver(
+                        now, NODE, GROUP, HaEvent.TakeOverStep.WON, 9, 0, "take-over from b", Duration.ZERO),
+                new HaEvent.TakeOver(now, NODE, GROUP, HaEvent.TakeOverStep.SERVING, 9, 0, "barrier 5", Duration.ZERO));
 
         assertThat(logged(events))
                 .filteredOn(line -> line.getLevel().isGreaterOrEqual(Level.INFO))

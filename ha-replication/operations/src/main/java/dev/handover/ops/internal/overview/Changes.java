@@ -3,17 +3,18 @@ package dev.handover.ops.internal.overview;
 import dev.handover.NodeId;
 import dev.handover.continuity.Incident;
 import dev.handover.continuity.Trouble;
+import dev.handover.continuity.internal.incident.IncidentMerge;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** The table {@code changes}: releases, failures and operators' actions of the whole cluster. */
 public final class Changes {
@@ -21,6 +22,8 @@ public final class Changes {
 
     /** Each kind has its own limit, so that failed runs do not hide the release that caused them. */
     private static final int MAX_PER_KIND = 20;
+
+    private static final String FAILOVER = "failover";
 
     private Changes() {}
 
@@ -37,26 +40,47 @@ public final class Changes {
         return change(since, "bad", "incident", "the configuration store stopped answering");
     }
 
-    /** Returns one change for each kind of trouble in each incident. Roll-backs are listed as releases. */
+    /**
+     * Returns one change for each kind of trouble and subject in each incident. It lasts from the first beginning to
+     * the last end, whichever node or group had them. Roll-backs are listed as releases.
+     */
     public static List<Row> of(List<Incident> incidents, Function<NodeId, String> hosts) {
         List<Row> rows = new ArrayList<>();
         for (Incident incident : incidents) {
-            Set<List<Object>> listed = new HashSet<>();
-            for (Trouble trouble : incident.troubles()) {
-                String subject = subject(trouble, hosts);
-                if (trouble.kind() != Trouble.Kind.ROLLED_BACK && listed.add(List.of(trouble.kind(), subject))) {
-                    rows.add(change(
-                                    trouble.from(),
-                                    trouble.to() == null ? "bad" : "warn",
-                                    trouble.kind() == Trouble.Kind.LEADER_LOST ? "failover" : "incident",
-                                    trouble.kind().title() + (subject.isEmpty() ? "" : ": " + subject))
-                            .with(
-                                    "millis",
-                                    trouble.to() == null ? null : Duration.between(trouble.from(), trouble.to())));
-                }
-            }
+            incident.troubles().stream()
+                    .filter(trouble -> trouble.kind() != Trouble.Kind.ROLLED_BACK)
+                    .collect(Collectors.groupingBy(
+                            trouble -> List.of(
+                                    isFailover(trouble) ? FAILOVER : trouble.kind(), subject(trouble, NodeId::value)),
+                            LinkedHashMap::new,
+                            Collectors.toList()))
+                    .values()
+                    .forEach(alike -> rows.add(change(alike, hosts)));
         }
         return rows;
+    }
+
+    /** @param alike in the order in which they began */
+    private static Row change(List<Trouble> alike, Function<NodeId, String> hosts) {
+        Trouble first = alike.get(0);
+        Instant end = IncidentMerge.incident("", alike, List.of()).closed();
+        String title = alike.stream()
+                .map(Trouble::kind)
+                .distinct()
+                .sorted()
+                .map(Trouble.Kind::title)
+                .collect(Collectors.joining(", "));
+        String subject = subject(first, hosts);
+        return change(
+                        first.from(),
+                        end == null ? "bad" : "warn",
+                        isFailover(first) ? FAILOVER : "incident",
+                        title + (subject.isEmpty() ? "" : ": " + subject))
+                .with("millis", end == null ? null : Duration.between(first.from(), end));
+    }
+
+    private static boolean isFailover(Trouble trouble) {
+        return trouble.kind() == Trouble.Kind.LEADER_LOST || trouble.kind() == Trouble.Kind.COLOUR_LOST;
     }
 
     private static String subject(Trouble trouble, Function<NodeId, String> hosts) {
