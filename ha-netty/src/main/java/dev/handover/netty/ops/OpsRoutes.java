@@ -76,7 +76,10 @@ final class OpsRoutes {
     }
 
     static OpsSnapshot shown(OpsSnapshot snapshot, @Nullable OpsAccess access) {
-        return access == null ? snapshot.withoutActions() : access.offering(snapshot);
+        return access == null
+                ? snapshot.withoutActions(
+                        "The operations port has no token. Give it one with OpsServer.Builder.actions.")
+                : access.offering(snapshot);
     }
 
     /** Returns why a request is refused before it is handled; null if it is not. */

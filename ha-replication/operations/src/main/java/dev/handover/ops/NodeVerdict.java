@@ -30,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -64,6 +65,7 @@ final class NodeVerdict implements AutoCloseable {
 
     private final HaNode node;
     private final Environment environment;
+    private final PeerReports peers;
     private final Profiles profiles;
     private final ProfileSource source;
     private final Registration part;
@@ -74,7 +76,8 @@ final class NodeVerdict implements AutoCloseable {
     /** Used only by the model's thread. */
     private long lookNanos;
 
-    NodeVerdict(HaNode node, Environment environment) {
+    NodeVerdict(HaNode node, Environment environment, PeerReports peers) {
+        this.peers = peers;
         this.node = node;
         this.environment = environment;
         profiles = node.continuity().profiles();
@@ -160,13 +163,13 @@ final class NodeVerdict implements AutoCloseable {
     }
 
     /**
-     * Returns the verdict, without waiting.
+     * Returns what the verdict follows from, without waiting.
      *
      * @param own the present findings of this node
      * @param live the present findings of the nodes that answer; they replace those in their profiles
      * @param paused whether this process was suspended until a moment ago
      */
-    OpsVerdict of(
+    Observation observe(
             List<Finding> own,
             Map<NodeId, List<Finding>> live,
             List<JobStatus> jobs,
@@ -208,18 +211,26 @@ final class NodeVerdict implements AutoCloseable {
                     .forEach(findings::add);
         }
         findings.sort(Comparator.comparing(Finding::node));
-        return Verdicts.of(new Observation(
+        return new Observation(
                 node.id(),
                 facts,
                 node.continuity(),
                 findings,
                 reached,
                 Set.of(),
-                new TreeMap<>(),
+                silent(facts),
                 blindSpots,
                 reporting,
                 jobs,
-                false));
+                false);
+    }
+
+    private SortedMap<NodeId, String> silent(ClusterFacts facts) {
+        SortedMap<NodeId, String> silent = new TreeMap<>();
+        peers.silent().stream()
+                .filter(facts.members()::containsKey)
+                .forEach(peer -> silent.put(peer, "its process may be paused, or its host may be gone"));
+        return silent;
     }
 
     /** Returns what was read, with what this node knows now, and adds the nodes that its replicas are connected to. */
@@ -245,7 +256,7 @@ final class NodeVerdict implements AutoCloseable {
         }
         return ClusterFacts.of(
                 environment.now(),
-                node.members(),
+                peers.members(),
                 new ClusterFacts.Stored(stored.profiles(), configurations, stored.servers(), stored.clocks()),
                 node.voterStatus().orElse(null),
                 read == null ? "" : read.adminOptions(),

@@ -15,9 +15,13 @@ import dev.handover.leadership.LeadershipSource;
 import dev.handover.leadership.Pausable;
 import dev.handover.logging.internal.Loggers;
 import dev.handover.ops.internal.overview.FindingRows;
+import dev.handover.ops.internal.overview.JobReports;
+import dev.handover.ops.internal.overview.JobRows;
 import dev.handover.ops.internal.overview.Questions;
 import dev.handover.ops.internal.overview.Row;
 import dev.handover.ops.internal.verdict.Finding;
+import dev.handover.ops.internal.verdict.Observation;
+import dev.handover.ops.internal.verdict.Verdicts;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.internal.node.NodeInternals;
 import dev.handover.takeover.bluegreen.BlueGreen;
@@ -111,9 +115,9 @@ public final class OpsModel implements AutoCloseable {
         timeline = new Timeline(MAX_EVENTS, group -> node.internals().colours().whyJobWaits(group) != null);
         pauses = new Pauses(environment.nanoTime());
         health = new OpsHealth(node, elections, services, confirmTimeout, reuse);
-        verdict = new NodeVerdict(node, environment);
         groups = new OpsGroups(node, environment, timeline);
         peers = new PeerReports(node, environment);
+        verdict = new NodeVerdict(node, environment, peers);
         ActionHistory history = new ActionHistory(node, environment);
         router = new ActionRouter(node, this::handlers, peers, history);
         overview = new Overview(node, peers, history);
@@ -313,7 +317,11 @@ public final class OpsModel implements AutoCloseable {
     public OpsSnapshot snapshot() {
         long paused = pauses.detectPause(environment.nanoTime());
         overview.demand();
-        List<JobStatus> jobs = JobBoard.of(node).jobs();
+        Map<NodeId, List<Row>> reports = peers.current();
+        JobReports led = new JobReports(reports);
+        List<JobStatus> jobs = JobBoard.of(node).jobs().stream()
+                .map(job -> led.update(job, environment.now()))
+                .toList();
         List<OpsItem> own = ownItems();
         List<OpsItem> shown = new ArrayList<>(own);
         node.duplicateNodes()
@@ -327,7 +335,9 @@ public final class OpsModel implements AutoCloseable {
         shown.addAll(OpsContinuity.items(node.continuity(), environment.now()));
         List<OpsElection> known = knownElections();
         Map<NodeId, List<Finding>> live = new TreeMap<>();
-        peers.current().forEach((peer, report) -> live.put(peer, FindingRows.decode(peer, report)));
+        reports.forEach((peer, report) -> live.put(peer, FindingRows.decode(peer, report)));
+        Observation seen = verdict.observe(NodeFindings.of(node, own, known), live, jobs, !known.isEmpty(), paused > 0);
+        Set<String> stopped = jobs.isEmpty() ? Set.of() : Verdicts.groupsThatAreDown(seen);
         return new OpsSnapshot(
                 environment.now(),
                 node.id().value(),
@@ -338,8 +348,8 @@ public final class OpsModel implements AutoCloseable {
                 shown,
                 handlers().stream().map(OpsHandler::action).toList(),
                 paused,
-                verdict.of(NodeFindings.of(node, own, known), live, jobs, !known.isEmpty(), paused > 0),
-                overview.rows(jobs).stream()
+                Verdicts.of(seen),
+                overview.rows(hosts -> JobRows.of(jobs, hosts, led::isCurrent, stopped)).stream()
                         .collect(Collectors.groupingBy(
                                 Row::table,
                                 TreeMap::new,
@@ -350,11 +360,13 @@ public final class OpsModel implements AutoCloseable {
     private CompletableFuture<List<Row>> answer(Row question) {
         return switch (question.table()) {
             case Questions.ACT -> router.forwarded(question).thenApply(List::of);
-            case Questions.OVERVIEW -> whenCurrent(POLLS).thenApply(current -> overview.rows(List.of()));
+            case Questions.OVERVIEW -> whenCurrent(POLLS).thenApply(current -> overview.rows(hosts -> List.of()));
             case Questions.REPORT -> {
                 List<Row> rows = new ArrayList<>(FindingRows.encode(verdict.reported(findings())));
                 rows.addAll(overview.own());
                 rows.addAll(router.offers());
+                rows.addAll(peers.ended());
+                rows.addAll(JobReports.encode(JobBoard.of(node).jobs()));
                 yield CompletableFuture.completedFuture(rows);
             }
             default ->

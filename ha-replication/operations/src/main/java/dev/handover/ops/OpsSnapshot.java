@@ -3,6 +3,7 @@ package dev.handover.ops;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,14 @@ public record OpsSnapshot(
     /** Returns the same without actions, for a read-only page. */
     public OpsSnapshot withoutActions() {
         return withActions(List.of());
+    }
+
+    /** Returns the same without actions. The page shows the reason, which should say how to get them. */
+    public OpsSnapshot withoutActions(String reason) {
+        Map<String, List<Map<String, Object>>> tables = new TreeMap<>(overview);
+        tables.put("readOnly", List.of(Map.of("reason", reason)));
+        return new OpsSnapshot(
+                at, node, version, groups, elections, timeline, items, List.of(), pausedMillis, verdict, tables);
     }
 
     OpsSnapshot withActions(List<OpsAction> offered) {

@@ -8,11 +8,9 @@ import dev.handover.coordination.Member;
 import dev.handover.coordination.MemberAttributes;
 import dev.handover.internal.Environment;
 import dev.handover.jobs.internal.JobBoard;
-import dev.handover.jobs.internal.JobStatus;
 import dev.handover.ops.internal.overview.BackupRows;
 import dev.handover.ops.internal.overview.Changes;
 import dev.handover.ops.internal.overview.GuardRows;
-import dev.handover.ops.internal.overview.JobRows;
 import dev.handover.ops.internal.overview.ReleaseRows;
 import dev.handover.ops.internal.overview.Row;
 import dev.handover.ops.internal.verdict.HostNames;
@@ -44,6 +42,7 @@ final class Overview {
     private final GuardRows guards = new GuardRows();
     private final BreakerSwitches switches;
     private final BackupRecord backup;
+    private final HostRecord hostRecord;
     private final List<Refresh> reads;
     private volatile String name;
     private volatile String version = "";
@@ -60,7 +59,9 @@ final class Overview {
         name = node.internals().operations().cluster();
         switches = BreakerSwitches.of(node).watch();
         backup = new BackupRecord(node, environment);
+        hostRecord = new HostRecord(node, environment);
         reads = List.of(
+                new Refresh(environment, Duration.ofSeconds(5), hostRecord::read),
                 new Refresh(environment, Duration.ofSeconds(5), backup::read),
                 new Refresh(environment, Duration.ofSeconds(2), peers::refresh),
                 new Refresh(environment, Duration.ofSeconds(5), actions::read),
@@ -90,6 +91,7 @@ final class Overview {
         guards.tick(environment.nanoTime());
         actions.save();
         backup.noteStart(version, started);
+        hostRecord.noteOwn();
         Instant since = storeAwaySince;
         storeAwaySince = node.storeStatus().reachable() ? null : Objects.requireNonNullElseGet(since, environment::now);
         if (environment.nanoTime() - wantedUntilNanos < 0) {
@@ -119,23 +121,28 @@ final class Overview {
         return rows;
     }
 
-    /** Returns the tables of the whole cluster. */
-    List<Row> rows(List<JobStatus> jobs) {
+    /**
+     * Returns the tables of the whole cluster.
+     *
+     * @param jobs makes the rows of the jobs, with the names of the hosts
+     */
+    List<Row> rows(Function<Function<NodeId, String>, List<Row>> jobs) {
         SortedMap<NodeId, List<Row>> reports = peers.current();
         reports.put(node.id(), own());
         Function<NodeId, String> hosts = hosts(reports);
         List<Row> reported = reports.values().stream().flatMap(List::stream).toList();
-        List<Row> instances = node.members().stream()
+        List<Row> instances = peers.members().stream()
                 .map(member -> instance(member, reports.getOrDefault(member.node(), List.of()))
                         .with("host", hosts.apply(member.node())))
                 .toList();
 
         List<Row> rows = new ArrayList<>(instances);
+        hostRecord.hosts().keySet().forEach(id -> rows.add(HostRecord.row(id, hosts.apply(id))));
         rows.add(new Row("service")
                 .with("name", name.equals("default") ? "" : name)
                 .with("host", hosts.apply(node.id())));
         node.internals().colours().views().forEach(view -> rows.addAll(ReleaseRows.of(view, hosts)));
-        rows.addAll(JobRows.of(jobs, hosts));
+        rows.addAll(jobs.apply(hosts));
         rows.addAll(GuardRows.sum(reported));
         rows.addAll(BackupRows.of(archives(), profile().map(Profile::archive).orElse(""), backup.since()));
         rows.addAll(Row.select(reported, Changes.TABLE));
@@ -159,7 +166,7 @@ final class Overview {
 
         reports.forEach(
                 (id, report) -> Row.select(report, INSTANCES).forEach(row -> hosts.putIfAbsent(id, row.text("host"))));
-        return HostNames.of(node.continuity().profiles().known(), hosts);
+        return HostNames.of(node.continuity().profiles().known(), hosts, hostRecord.hosts());
     }
 
     private static Row instance(Member member, List<Row> report) {

@@ -57,6 +57,7 @@ class VerdictTest {
     void shouldNameLostNodesOnceWithAllTheirEffects() {
         startHealthy("a", "b", "c");
         assertThat(cluster.verdict("b").headline()).isEqualTo("Healthy. Group orders serves. All 3 nodes are up.");
+        cluster.simulator.sleep(Duration.ofSeconds(15)); // the nodes read each other's profiles
 
         cluster.kill("a");
         Problem one = only("b", "critical: Node a is missing");

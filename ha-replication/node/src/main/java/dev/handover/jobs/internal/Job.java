@@ -254,6 +254,9 @@ public final class Job {
         final Instant begun = environment.now();
         /** Null when the work goes on without its caller. */
         volatile @Nullable Thread thread = Thread.currentThread();
+
+        /** False while the leadership is being confirmed, which takes long if it fails. Guarded by the job. */
+        boolean isAdmitted;
     }
 
     /** A call that was admitted. */
@@ -276,6 +279,7 @@ public final class Job {
             this.turn = turn;
             this.counted = counted;
             synchronized (Job.this) {
+                turn.isAdmitted = true;
                 continueHistory();
                 history = history.with(new LastRun(
                         start, history.last().success(), history.last().duration()));
@@ -515,7 +519,11 @@ public final class Job {
 
     /** Returns when the oldest run in progress on this instance began; null if there is none. */
     synchronized @Nullable Instant runningSince() {
-        return turns.isEmpty() ? null : turns.get(0).begun;
+        return turns.stream()
+                .filter(turn -> turn.isAdmitted)
+                .map(turn -> turn.begun)
+                .findFirst()
+                .orElse(null);
     }
 
     public Status status() {
@@ -528,7 +536,7 @@ public final class Job {
                 .orElse(null);
         Duration overdue = due != null && due.isBefore(now) ? Duration.between(due, now) : Duration.ZERO;
         synchronized (this) {
-            return new Status(leads, !turns.isEmpty(), history.last(), due, overdue, missed, failed);
+            return new Status(leads, runningSince() != null, history.last(), due, overdue, missed, failed);
         }
     }
 }

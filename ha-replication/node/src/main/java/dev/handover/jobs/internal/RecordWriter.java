@@ -29,6 +29,9 @@ final class RecordWriter {
 
     private boolean hasStored;
 
+    /** Whether a run that an operator has asked for has begun, and the store lacks its result. */
+    private boolean owesResult;
+
     RecordWriter(ScheduleStore store, JobControls controls, Environment environment, int failures) {
         this.store = store;
         this.controls = controls;
@@ -58,7 +61,15 @@ final class RecordWriter {
         boolean isFirstRun = last != null
                 && last.history().runs().isEmpty()
                 && !record.history().runs().isEmpty();
-        if (last == null || isNews || isFirstRun || differs(record, last)) {
+        boolean isResult = owesResult
+                && last != null
+                && !last.history().runs().equals(record.history().runs());
+        if (last == null || isNews || isFirstRun || isResult || differs(record, last)) {
+            owesResult = (owesResult && !isResult)
+                    || (last != null
+                            && !last.progress()
+                                    .request()
+                                    .equals(record.progress().request()));
             written = record;
             writtenNanos = environment.nanoTime();
             store.write(record);

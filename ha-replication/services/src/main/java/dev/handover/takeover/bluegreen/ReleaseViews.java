@@ -50,6 +50,7 @@ final class ReleaseViews {
                         .toList(),
                 way.isOpen() ? way.colour() + " " + Release.nameOf(way.version()) : "",
                 way.obstacle(),
+                way.colour() == null,
                 now.worse() && record.versions().wanted().includes(instance.colour(), instance.version()),
                 record.last() == null ? null : progress(record.last(), now),
                 record.history().stream()

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param version that of this instance, without its build
  * @param wayBack colour and version to which an operator can return; empty if the way is closed
  * @param obstacle why the way back is closed; empty if it is open
+ * @param isFirst whether no other version has been live, so that there is none to go back to
  * @param worse whether this instance's release has turned out worse after its commit
  * @param last null before the first switch
  * @param history the latest steps of all switches, newest last
@@ -26,6 +27,7 @@ public record ReleaseView(
         List<Running> instances,
         String wayBack,
         String obstacle,
+        boolean isFirst,
         boolean worse,
         @Nullable Switch last,
         List<Step> history) {

@@ -44,6 +44,11 @@ public final class NodeInternals {
         return runtime.connected();
     }
 
+    /** Returns whether the process of a node that was connected is known to have ended. */
+    public boolean hasEnded(NodeId peer) {
+        return runtime.hasEnded(peer);
+    }
+
     /** Returns the channel for questions between the operations pages of nodes. */
     public OpsChannel operations() {
         return runtime.peers().operations();

@@ -39,7 +39,8 @@ public final class ReleaseRows {
         Row release = tables.add("releases")
                 .with("live", view.live())
                 .with("wayBack", view.wayBack())
-                .with("obstacle", view.obstacle());
+                .with("obstacle", view.obstacle())
+                .with("first", view.isFirst());
         for (ReleaseView.Running one : view.instances()) {
             tables.add("colours")
                     .with("colour", one.colour())

@@ -162,11 +162,12 @@ final class FindingProblems {
 
     private void silent() {
         if (!seen.silent().isEmpty()) {
+            String asker = seen.observer() == null ? "ha-admin" : "this node";
             add(
                     State.UNKNOWN,
-                    Words.subject("node", seen.silent().keySet(), "does", "do") + " not answer ha-admin",
+                    Words.subject("node", seen.silent().keySet(), "does", "do") + " not answer " + asker,
                     seen.silent().values().iterator().next(),
-                    "check that it runs, and that ha-admin reaches its peer port",
+                    "check that it runs, and that " + asker + " reaches its peer port",
                     "",
                     "");
         }

@@ -18,12 +18,21 @@ public final class HostNames {
      * @param reported hosts of nodes whose profiles may not have been read yet
      */
     public static Function<NodeId, String> of(Collection<Profile> profiles, Map<NodeId, String> reported) {
+        return of(profiles, reported, Map.of());
+    }
+
+    /**
+     * Does the same with the hosts of nodes that may be gone. Those do not lengthen the names of the present ones.
+     */
+    public static Function<NodeId, String> of(
+            Collection<Profile> profiles, Map<NodeId, String> reported, Map<NodeId, String> former) {
         Map<NodeId, String> hosts = new HashMap<>(reported);
         profiles.forEach(profile -> hosts.put(profile.node(), profile.host()));
         hosts.values().removeIf(String::isEmpty);
         Map<String, Long> counts =
                 hosts.values().stream().collect(Collectors.groupingBy(host -> host, Collectors.counting()));
         hosts.replaceAll((node, host) -> counts.getOrDefault(host, 0L) > 1 ? host + "/" + node : host);
+        former.forEach((node, host) -> hosts.putIfAbsent(node, counts.containsKey(host) ? host + "/" + node : host));
         return node -> hosts.getOrDefault(node, node.value());
     }
 }

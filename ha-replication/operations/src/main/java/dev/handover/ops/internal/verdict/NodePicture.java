@@ -35,7 +35,7 @@ final class NodePicture {
     private static Node node(Observation seen, NodeId node, List<GroupState> groups) {
         SortedMap<String, List<String>> roles = new TreeMap<>();
         for (GroupState group : groups) {
-            String role = role(node, group);
+            String role = role(seen, node, group);
             if (!role.isEmpty()) {
                 roles.computeIfAbsent(role, any -> new ArrayList<>()).add(group.id.value());
             }
@@ -54,7 +54,7 @@ final class NodePicture {
         return new Node(node.value(), condition, seen.isVoter(node), place, roles);
     }
 
-    private static String role(NodeId node, GroupState group) {
+    private static String role(Observation seen, NodeId node, GroupState group) {
         if (group.absent.contains(node)) {
             return "missing";
         } else if (group.faulted.contains(node)) {
@@ -66,6 +66,7 @@ final class NodePicture {
         } else if (group.service == Service.FOLLOWS) {
             return group.isCurrent(node) ? "copies" : "not in sync";
         }
-        return group.awaited.contains(node) ? "not in sync" : group.isFull() ? "standby" : "learner";
+        boolean isBehind = group.awaited.contains(node) || seen.silent().containsKey(node);
+        return isBehind ? "not in sync" : group.isFull() ? "standby" : "learner";
     }
 }

@@ -60,11 +60,16 @@ final class NodeProblems {
     }
 
     /** Returns whether one of these problems already says that the group has too few copies. */
-    boolean explains(GroupState group) {
+    private boolean explains(GroupState group) {
         return group.service.isDown()
                 || !group.faulted.isEmpty()
                 || !group.behind().isEmpty()
                 || lacks(group);
+    }
+
+    /** Returns whether the group is explained, or has a node of which it is not known whether it can catch up. */
+    boolean explainsRisks(GroupState group) {
+        return explains(group) || group.joined.stream().anyMatch(seen.silent()::containsKey);
     }
 
     private boolean lacks(GroupState group) {

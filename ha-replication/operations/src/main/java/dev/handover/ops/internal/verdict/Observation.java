@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param records only its methods that do not wait are used; null if they cannot be read
  * @param reached nodes that are known to run, also if the configuration store says otherwise
  * @param ended nodes that are known not to run, also if the store still announces them
- * @param silent announced nodes that do not answer a tool, each with the reason
+ * @param silent announced nodes that do not answer the observer, each with the reason
  * @param blindSpots what the observer cannot see
  * @param reporting nodes whose findings are current
  * @param hasDisposableGroups whether the store shows that, although no node may run

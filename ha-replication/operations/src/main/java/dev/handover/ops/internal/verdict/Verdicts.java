@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -22,20 +23,12 @@ public final class Verdicts {
 
     /** Returns the verdict that follows from an observation. */
     public static OpsVerdict of(Observation seen) {
-        Map<String, List<Finding>> findings = seen.findings().stream().collect(Collectors.groupingBy(Finding::subject));
-        SortedSet<GroupId> ids = new TreeSet<>(seen.facts().configurations().keySet());
-        seen.facts()
-                .members()
-                .values()
-                .forEach(member -> ids.addAll(member.logs().keySet()));
-        List<GroupState> groups = ids.stream()
-                .map(id -> new GroupState(seen, id, findings.getOrDefault(id.value(), List.of())))
-                .toList();
+        List<GroupState> groups = groups(seen);
         NodeProblems ofNodes = new NodeProblems(seen, groups);
         List<Problem> problems = new ArrayList<>(ofNodes.all());
         problems.addAll(FindingProblems.of(seen, groups));
         problems.addAll(JobProblems.of(seen));
-        problems.addAll(RiskProblems.of(seen, groups, ofNodes::explains));
+        problems.addAll(RiskProblems.of(seen, groups, ofNodes::explainsRisks));
         problems.addAll(seen.blindSpots());
         List<GroupState> unsure =
                 groups.stream().filter(group -> group.service == Service.UNSURE).toList();
@@ -46,6 +39,26 @@ public final class Verdicts {
         problems.sort(Comparator.comparing(Problem::state));
         List<Node> nodes = NodePicture.of(seen, groups, ofNodes.missing());
         return new OpsVerdict(Words.sentences(service(groups), presence(nodes)), bounded(problems), nodes);
+    }
+
+    /** Returns the names of the groups that are known not to serve. */
+    public static Set<String> groupsThatAreDown(Observation seen) {
+        return groups(seen).stream()
+                .filter(group -> group.service.isDown())
+                .map(group -> group.id.value())
+                .collect(Collectors.toSet());
+    }
+
+    private static List<GroupState> groups(Observation seen) {
+        Map<String, List<Finding>> findings = seen.findings().stream().collect(Collectors.groupingBy(Finding::subject));
+        SortedSet<GroupId> ids = new TreeSet<>(seen.facts().configurations().keySet());
+        seen.facts()
+                .members()
+                .values()
+                .forEach(member -> ids.addAll(member.logs().keySet()));
+        return ids.stream()
+                .map(id -> new GroupState(seen, id, findings.getOrDefault(id.value(), List.of())))
+                .toList();
     }
 
     /**

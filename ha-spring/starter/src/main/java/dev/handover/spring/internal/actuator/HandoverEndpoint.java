@@ -48,6 +48,8 @@ public final class HandoverEndpoint implements AutoCloseable {
     private static final int FORBIDDEN = 403;
     private static final String NO_OPERATOR =
             "only a user who has the role in " + OperatorProperties.ROLE + " may do this";
+    private static final String NO_LOGIN = "Only a user who has logged in gets them. Add spring-boot-starter-security,"
+            + " and set " + OperatorProperties.ROLE + ". Without a login, post the actions with curl.";
     private static final int CONFLICT = 409;
     private static final int GATEWAY_TIMEOUT = 504;
     private static final MimeType TEXT = MimeType.valueOf("text/plain;charset=utf-8");
@@ -175,7 +177,10 @@ public final class HandoverEndpoint implements AutoCloseable {
     }
 
     private OpsSnapshot offered(boolean known, OpsSnapshot all) {
-        return access != null && known ? access.offering(all) : all.withoutActions();
+        if (access == null) {
+            return all.withoutActions("Set management.endpoint.handover.access=unrestricted to allow actions.");
+        }
+        return known ? access.offering(all) : all.withoutActions(NO_LOGIN);
     }
 
     @Override
