@@ -548,7 +548,11 @@ final class FailoverRecorder implements Recorder {
         @Override
         public Optional<String> automaticActionsStopped() {
             Drills own = drills;
-            return own == null ? Optional.empty() : own.knownStop().or(budgets::held);
+            if (own == null) {
+                return Optional.empty();
+            }
+            // The loss of the live colour burns the budget, which must not hold back the switch that ends it.
+            return colours.isAnyOpen() ? own.knownStop() : own.knownStop().or(budgets::held);
         }
 
         @Override

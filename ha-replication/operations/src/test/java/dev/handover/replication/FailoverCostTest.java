@@ -34,6 +34,7 @@ class FailoverCostTest {
 
     private final WatchedCluster cluster = new WatchedCluster();
     private final Map<String, BlueGreen> colours = new TreeMap<>();
+    private boolean takesOver = true;
 
     @BeforeEach
     void useDatabase() {
@@ -50,15 +51,19 @@ class FailoverCostTest {
         return cluster.running.get(name).node();
     }
 
+    private void paint(String name, String colour) {
+        colours.put(
+                name,
+                BlueGreen.builder(node(name), "shop")
+                        .colour(colour)
+                        .takeOver(takesOver)
+                        .start());
+    }
+
     private void start(String name, String colour) {
         cluster.start(name);
         if (colour != null) {
-            colours.put(
-                    name,
-                    BlueGreen.builder(node(name), "shop")
-                            .colour(colour)
-                            .takeOver(true)
-                            .start());
+            paint(name, colour);
         }
         Jobs.recurring(node(name), "billing").fixedDelay(Duration.ofSeconds(1)).execute(run -> {});
         cluster.simulator.sleep(Duration.ofSeconds(5));
@@ -191,6 +196,42 @@ class FailoverCostTest {
                 .filteredOn(proof -> proof.failure() == Failure.KILLED)
                 .extracting(Proof::state)
                 .containsExactly(hasSecond ? Proof.State.PROVEN : Proof.State.MISSED);
+    }
+
+    @Test
+    void shouldCountUntilTheRestartedColourTakesTraffic() {
+        takesOver = false;
+        start("a", "blue");
+        start("b", "green");
+
+        fail("a", false);
+        long killed = cluster.simulator.nowNanos();
+        cluster.simulator.sleep(Duration.ofSeconds(10));
+        start("c", null); // an application joins its groups long before it is ready
+        cluster.simulator.sleep(Duration.ofSeconds(10));
+        paint("c", "blue");
+        long painted = (cluster.simulator.nowNanos() - killed) / 1_000_000;
+
+        assertCost("b", painted + gap(() -> colours.get("c").takesTraffic()), 1_000);
+    }
+
+    @Test
+    void shouldNotLetTheBudgetHoldBackTheSwitchThatEndsAnOutage() {
+        takesOver = false;
+        cluster.settings = builder -> builder.continuityTargets(Targets.NONE.withAvailability(99.9));
+        start("a", "blue");
+        start("b", "green");
+        cluster.simulator.sleep(Duration.ofMinutes(1));
+        fail("a", false);
+        cluster.simulator.sleep(Duration.ofMinutes(10));
+        Continuity continuity = Continuity.of(node("b"));
+        assertThat(continuity.budgets().get(0).badEvents()).isGreaterThan(5);
+        assertThat(continuity.automaticActionsStopped()).isEmpty();
+
+        colours.get("b").begin(colours.get("b").plan("green"));
+
+        gap(() -> colours.get("b").takesTraffic());
+        assertThat(continuity.automaticActionsStopped()).isPresent();
     }
 
     @Test

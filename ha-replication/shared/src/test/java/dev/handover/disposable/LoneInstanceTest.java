@@ -12,6 +12,8 @@ import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.internal.database.ArchiveTable;
 import dev.handover.archive.internal.database.DatabaseArchiveStore;
+import dev.handover.continuity.Incident;
+import dev.handover.continuity.Trouble;
 import dev.handover.disposable.Pods.Pod;
 import dev.handover.replication.database.internal.Row;
 import java.nio.charset.StandardCharsets;
@@ -71,7 +73,11 @@ class LoneInstanceTest {
         assertThat(count(pod)).isEqualTo(++expected);
         assertThat(pods.restarts).isEmpty();
         pods.awaitServing(pod, Duration.ofSeconds(15));
-        assertThat(pod.node.continuity().knownIncidents()).isEmpty();
+        assertThat(pod.node.continuity().knownIncidents())
+                .flatExtracting(Incident::troubles)
+                .extracting(Trouble::kind)
+                .as("outages, but no loss of writes")
+                .containsOnly(Trouble.Kind.LEADER_LOST);
     }
 
     @Test

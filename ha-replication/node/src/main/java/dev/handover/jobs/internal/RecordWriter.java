@@ -78,7 +78,7 @@ final class RecordWriter {
             announcedFailures = failures;
             announcedNanos = environment.nanoTime();
         }
-        if (isNews || isFirstRun) {
+        if (isNews || isFirstRun || isResult) {
             store.written().thenRun(controls::announce);
         }
     }

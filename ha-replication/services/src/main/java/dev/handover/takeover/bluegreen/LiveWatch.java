@@ -118,7 +118,10 @@ final class LiveWatch {
         if (!live.isEmpty() && evidence.complete()) {
             versions = String.join(",", evidence.versionsOf(record.live()));
         }
-        if (evidence.complete() && !followsOtherSite) {
+        if (followsOtherSite) {
+            published = Set.of();
+            instance.claim().publishLiveInstances(null);
+        } else if (evidence.complete()) {
             publish(
                     record,
                     live.stream().filter(node -> !evidence.refusesTraffic(node)).collect(Collectors.toSet()));

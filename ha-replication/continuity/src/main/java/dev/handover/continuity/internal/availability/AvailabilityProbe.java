@@ -32,6 +32,8 @@ public final class AvailabilityProbe implements AutoCloseable {
     private static final Logger LOG = Loggers.of(AvailabilityProbe.class);
     private static final long EVERY_MILLIS = 1000;
     private static final long HURRIED_MILLIS = 3;
+    /** After about a minute, the reads of each second are exact enough. */
+    private static final int MAX_HURRIED = 20_000;
     /** Maximum number of unanswered reads for one group. */
     private static final int MAX_UNDER_WAY = 8;
     /** Maximum number of groups that are read in one turn. If there are more, each is read less often. */
@@ -112,25 +114,25 @@ public final class AvailabilityProbe implements AutoCloseable {
     public void suspect(GroupId group, long sinceNanos, Duration silence) {
         ProbeResults reads = groups.get(group);
         if (reads != null && reads.suspect(sinceNanos, silence.toNanos())) {
-            hurried(group, reads);
+            hurried(group, reads, MAX_HURRIED);
         }
     }
 
-    private void hurried(GroupId group, ProbeResults reads) {
+    private void hurried(GroupId group, ProbeResults reads, int left) {
         synchronized (this) {
-            if (closed || groups.get(group) != reads || !reads.isSuspected()) {
+            if (closed || left == 0 || groups.get(group) != reads || !reads.isSuspected()) {
                 return;
             }
         }
         ask(group, reads);
-        environment.timers().after(HURRIED_MILLIS, TimeUnit.MILLISECONDS, new Hurried(this, group, reads));
+        environment.timers().after(HURRIED_MILLIS, TimeUnit.MILLISECONDS, new Hurried(this, group, reads, left - 1));
     }
 
     /** A class instead of a lambda, because linking a lambda would delay a failover. */
-    private record Hurried(AvailabilityProbe owner, GroupId group, ProbeResults reads) implements Runnable {
+    private record Hurried(AvailabilityProbe owner, GroupId group, ProbeResults reads, int left) implements Runnable {
         @Override
         public void run() {
-            owner.hurried(group, reads);
+            owner.hurried(group, reads, left);
         }
     }
 

@@ -38,7 +38,7 @@ public final class ColourOutages {
         void ended(String service);
     }
 
-    private record Suspicion(NodeId leader, long lastSignNanos) {}
+    private record Suspicion(NodeId leader, long epoch, long lastSignNanos) {}
 
     /** @param end completes with the time at which an instance serves again */
     private record Outage(long sinceNanos, CompletableFuture<Long> end) {}
@@ -70,7 +70,7 @@ public final class ColourOutages {
         replaced.keySet().removeIf(node -> !isListed(node));
     }
 
-    /** Forgets a service that this node no longer has. */
+    /** Forgets a service that this node no longer has, or that another site serves. */
     public synchronized void closed(String service) {
         Service known = services.remove(service);
         if (known != null) {
@@ -87,7 +87,15 @@ public final class ColourOutages {
             if (before != null && (failure == Failure.KILLED || failure == Failure.SILENT)) {
                 suspicions.put(
                         event.group(),
-                        new Suspicion(before, step.nanos() - step.silence().toNanos()));
+                        new Suspicion(
+                                before,
+                                step.epoch(),
+                                step.nanos() - step.silence().toNanos()));
+            }
+        } else if (event instanceof HaEvent.TakeOver step && step.step() == TakeOverStep.LOST) {
+            Suspicion suspicion = suspicions.get(event.group());
+            if (suspicion != null && suspicion.epoch == step.epoch()) { // a false alarm, because no epoch has followed
+                suspicions.remove(event.group());
             }
         } else if (event instanceof HaEvent.ConfigurationChanged changed) {
             NodeId leader = changed.configuration().leader().node();
@@ -179,6 +187,11 @@ public final class ColourOutages {
             return 0L;
         }
         return outage.end.isDone() ? Long.valueOf(Math.max(0, outage.end.getNow(ledNanos) - ledNanos)) : null;
+    }
+
+    /** Returns whether the live colour of a service has no instance now. */
+    public synchronized boolean isAnyOpen() {
+        return services.values().stream().anyMatch(service -> service.last != null && !service.last.end.isDone());
     }
 
     /** Completes when callers can reach the group. */

@@ -36,6 +36,11 @@ public final class LeaderHistory {
     public static final long OWN_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     /** Delay after which another node records the failover if the new leader has not done so. */
     private static final long OTHERS_DELAY_NANOS = TimeUnit.SECONDS.toNanos(3);
+    /**
+     * The same delay for a process that has started after the failover, while the new leader runs. That one has
+     * measured the failover, and may be waiting for this instance to take traffic.
+     */
+    private static final long NEWCOMERS_DELAY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private static final int MAX_KEPT = 64;
 
@@ -150,9 +155,14 @@ public final class LeaderHistory {
                     && trail.lacks(led.identity())
                     && !isRoutine(led, trail)) {
                 settled = false;
-                long delay = seen.isOwn() ? OWN_DELAY_NANOS : OTHERS_DELAY_NANOS;
+                boolean hasWitness = !seen.isOwn() && !led.isHandOver() && isOnlyKnownTo(to, from, peers);
+                long delay = seen.isOwn() ? OWN_DELAY_NANOS : hasWitness ? NEWCOMERS_DELAY_NANOS : OTHERS_DELAY_NANOS;
                 Long waited = led.isHandOver() ? Long.valueOf(0) : colours.nanosAfter(group, led.seenNanos());
                 long left = waited == null ? 0 : delay - (nowNanos - led.seenNanos() - waited);
+                if (hasWitness && left > 0) {
+                    wait = Math.min(wait, left);
+                    break; // a later record would take this one along, without its measurement
+                }
                 if (!open && waited != null) {
                     found.add(failover(led, seen, from, to, peers, reads.found(group))
                             .prolonged(waited));
@@ -167,6 +177,11 @@ public final class LeaderHistory {
         }
         due.addAll(found.subList(0, ready));
         return wait;
+    }
+
+    /** Returns whether this process has never met the old leader, and the new one runs. */
+    private static boolean isOnlyKnownTo(@Nullable NodeId to, NodeId from, PeerConnections peers) {
+        return to != null && peers.isConnected(to) && !peers.hasMet(from);
     }
 
     private @Nullable NodeId leaderBefore(EpochStart led, @Nullable EpochStart previous) {

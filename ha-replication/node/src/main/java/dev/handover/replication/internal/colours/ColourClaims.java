@@ -3,7 +3,6 @@ package dev.handover.replication.internal.colours;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Registration;
-import dev.handover.continuity.internal.failover.ColourOutages;
 import dev.handover.internal.Environment;
 import dev.handover.replication.internal.runs.Move;
 import dev.handover.replication.internal.runs.NodeRuns;
@@ -14,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,13 @@ public final class ColourClaims {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Set<GroupId> jobs = new ConcurrentSkipListSet<>();
     private final NodeRuns runs;
-    private volatile @Nullable ColourOutages outages;
+    private volatile @Nullable LiveReports liveReports;
+
+    /** Gets the instances of a service's live colour that accept traffic. */
+    public interface LiveReports {
+        /** @param instances null if the service no longer reports them */
+        void report(String service, Predicate<GroupId> covers, @Nullable Set<NodeId> instances);
+    }
 
     /**
      * A run on a colour that is no longer live.
@@ -115,11 +121,15 @@ public final class ColourClaims {
             view = source;
         }
 
-        /** Publishes the instances of the live colour that accept traffic, for the records of failovers. */
-        public void publishLiveInstances(Set<NodeId> instances) {
-            ColourOutages target = outages;
+        /**
+         * Publishes the instances of the live colour that accept traffic, for the records of failovers.
+         *
+         * @param instances null to end these reports, and any outage that they have begun
+         */
+        public void publishLiveInstances(@Nullable Set<NodeId> instances) {
+            LiveReports target = liveReports;
             if (target != null) {
-                target.liveInstances(service, this::covers, instances);
+                target.report(service, this::covers, instances);
             }
         }
 
@@ -131,10 +141,7 @@ public final class ColourClaims {
         @Override
         public void close() {
             claims.remove(this);
-            ColourOutages target = outages;
-            if (target != null) {
-                target.closed(service);
-            }
+            publishLiveInstances(null);
         }
     }
 
@@ -154,8 +161,8 @@ public final class ColourClaims {
     }
 
     /** Sets where the services report their live instances. Call it before the first is added. */
-    public void reportLiveInstancesTo(ColourOutages target) {
-        outages = target;
+    public void reportLiveInstancesTo(LiveReports target) {
+        liveReports = target;
     }
 
     /** Declares the job of that name to its service, now or when that starts. */

@@ -81,7 +81,13 @@ public final class ContinuityExtension implements NodeExtension {
                 recorder.silenceFrom(leader -> LastRenewal.age(DatabaseRegisters.of(database), leader));
             }
             node.events().subscribe(recorder);
-            node.colours().reportLiveInstancesTo(recorder.colours());
+            node.colours().reportLiveInstancesTo((service, covers, instances) -> {
+                if (instances == null) {
+                    recorder.colours().closed(service);
+                } else {
+                    recorder.colours().liveInstances(service, covers, instances);
+                }
+            });
             recorder.notBefore(node.started());
             recorder.clock(node::wallClockMillis);
             recorder.start(node.configurationStore()::records);
