@@ -80,12 +80,12 @@ public final class ProjectFiles {
         return found.stream().sorted().toList();
     }
 
-    /** Returns the Java files of the examples that users may copy. The tools among the examples are left out. */
+    /** Returns the Java files of the examples that users may copy. Tools and the shop without Handover are left out. */
     public static List<Path> copyableExamples(Path root) throws IOException {
         List<Path> found = new ArrayList<>();
         collectSources(root.resolve("examples"), MAIN, found);
         collectSources(root.resolve("examples/state-machines"), "", found);
-        List<Path> tools = Stream.of("kv-server", "demo", "harness")
+        List<Path> tools = Stream.of("kv-server", "demo", "harness", "from-redis/before")
                 .map(root.resolve("examples")::resolve)
                 .toList();
         return found.stream()

@@ -39,6 +39,7 @@ class ReleasedProgramsTest {
     /** What blocks take for granted beyond {@link ManualFragmentsTest#GIVEN}. */
     private static final String IMPORTS =
             """
+            import static java.nio.charset.StandardCharsets.UTF_8;
             import static org.assertj.core.api.Assertions.*;
             import dev.handover.archive.*;
             import dev.handover.continuity.*;
@@ -55,8 +56,10 @@ class ReleasedProgramsTest {
             import java.math.*;
             import java.net.*;
             import java.nio.charset.StandardCharsets;
+            import java.sql.SQLException;
             import java.time.*;
             import java.util.*;
+            import javax.sql.DataSource;
             import net.javacrumbs.shedlock.core.LockProvider;
             import net.javacrumbs.shedlock.spring.annotation.*;
             import org.junit.jupiter.api.Test;
@@ -74,6 +77,15 @@ class ReleasedProgramsTest {
             import org.springframework.web.filter.*;
             import reactor.core.publisher.*;
             """;
+
+    /** Replacements for what blocks leave to the reader. */
+    private static final Map<String, String> READERS_OWN = Map.of(
+            "Mailbox mailbox", "Runnable mailbox",
+            "mailbox.fetch()", "mailbox.run()",
+            "TicketsV1", "Tickets",
+            "new OurStore()", "(ArchiveStore) null",
+            "\"orders\"), new Orders())", "\"orders\"), (StateMachine) null)",
+            "(configurationStore)", "((dev.handover.coordination.ConfigurationStore) null)");
 
     private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
     private static final StandardJavaFileManager FILES = COMPILER.getStandardFileManager(null, null, null);
@@ -149,6 +161,9 @@ class ReleasedProgramsTest {
         Map<Boolean, String> parts =
                 block.lines().collect(partitioningBy(line -> line.startsWith("import "), joining("\n")));
         String code = parts.get(false);
+        for (Map.Entry<String, String> own : READERS_OWN.entrySet()) {
+            code = code.replace(own.getKey(), own.getValue());
+        }
         if (!TYPE.matcher(code).find()) {
             String member = code.strip().startsWith("@") ? code : "void run() throws Exception {\n" + code + "\n}";
             code = "class %1$s extends Fragments { %1$s() { super(null, null); }%n%2$s%n}".formatted(name, member);

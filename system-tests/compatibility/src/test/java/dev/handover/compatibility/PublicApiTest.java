@@ -48,10 +48,10 @@ class PublicApiTest {
 
     @Test
     void shouldFollowSignaturesButNoProseOrComment() {
-        ShownCode shown = ShownCode.ofPage("A JdbcFence, and `HaNode`.\n```java\n// Partitions\nnode.close();\n```\n");
+        ShownCode shown = ShownCode.ofPage("A FencedException, and `HaNode`.\n```java\n// Partitions\nnode.close();\n```\n");
 
         assertThat(types.notNeededBy(shown))
-                .contains("dev.handover.fencing.JdbcFence", "dev.handover.takeover.partition.Partitions")
+                .contains("dev.handover.FencedException", "dev.handover.takeover.partition.Partitions")
                 .doesNotContain("dev.handover.replication.HaNode", "dev.handover.replication.GroupStatus");
     }
 
