@@ -22,7 +22,6 @@ import io.github.resilience4j.timelimiter.TimeLimiter;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,7 +32,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -323,11 +321,15 @@ final class Layers implements BlockingCall.Counter {
 
     /** Returns whether the failure, or one of its first causes, is a refusal because of an operator's switch. */
     static boolean isBySwitch(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(ClientErrors.MAX_CAUSES)
-                .anyMatch(cause -> cause instanceof CallNotPermittedException plain
-                        ? ForcedBreakers.isSwitchedOpen(plain.getCausingCircuitBreakerName())
-                        : cause instanceof GuardRefusedException refusal && refusal.bySwitch);
+        Throwable cause = failure;
+        for (int i = 0; cause != null && i < ClientErrors.MAX_CAUSES; i++, cause = cause.getCause()) {
+            if (cause instanceof CallNotPermittedException plain
+                    ? ForcedBreakers.isSwitchedOpen(plain.getCausingCircuitBreakerName())
+                    : cause instanceof GuardRefusedException refusal && refusal.bySwitch) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void answered(LongAdder kind, long nanos) {
@@ -463,10 +465,10 @@ final class Layers implements BlockingCall.Counter {
 
     /**
      * Notifies a layer of an event. This calls predicates and listeners of the application. If they throw, this is
-     * logged and the call continues.
+     * logged and the call continues. A switched breaker records nothing, and may have no window for an outcome.
      */
     private <L> void notifyLayer(@Nullable L layer, Consumer<? super L> event) {
-        if (layer != null) {
+        if (layer != null && (layer != breaker || switched.get() == null)) {
             try {
                 event.accept(layer);
                 if (layer == breaker && breaker != null) {

@@ -4,14 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.sun.management.ThreadMXBean;
 import dev.handover.Await;
 import dev.handover.guard.internal.BreakerSwitch;
 import dev.handover.guard.internal.ForcedBreakers;
 import dev.handover.guard.internal.GuardCounts;
+import io.github.resilience4j.circuitbreaker.CallNotPermittedException;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker.State;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** What an operator's switch does to the breakers of one instance. */
 class SwitchedBreakerTest {
@@ -122,6 +130,65 @@ class SwitchedBreakerTest {
             guard.run(change);
             assertThat(guard.<String>get(() -> "made")).isEqualTo("made");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, FORCED_OPEN", "false, DISABLED"})
+    void shouldReturnTheResultOfACallThatOpensItsSwitchedBreaker(boolean isOpened, State forced) {
+        CircuitBreaker plain = breakers.circuitBreaker("plain");
+
+        String result = plain.executeSupplier(() -> {
+            apply(isOpened ? open("plain") : disabled("plain"));
+            plain.transitionToOpenStateFor(Duration.ofSeconds(30));
+            return "deferred";
+        });
+
+        assertThat(result).isEqualTo("deferred");
+        assertThat(plain.getState()).isEqualTo(forced);
+        apply();
+        plain.transitionToOpenState();
+        assertThat(plain.getState()).as("after the switch").isEqualTo(State.OPEN);
+    }
+
+    @Test
+    void shouldLogNoErrorWhenAGuardedCallOpensItsDisabledBreaker() {
+        Logger logger = (Logger) LoggerFactory.getLogger(Guard.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        Guard stock = Guard.named("stock").in(registry).build();
+        CircuitBreaker own = stock.circuitBreaker().orElseThrow();
+        own.getEventPublisher().onStateTransition(event -> {
+            if (event.getStateTransition().getToState() == State.OPEN) {
+                stock.run(() -> {}); // ends before the breaker is disabled again
+            }
+        });
+        try {
+            apply(disabled("stock"));
+            stock.run(own::transitionToOpenState);
+        } finally {
+            logger.detachAppender(log);
+        }
+
+        assertThat(log.list).noneMatch(line -> line.getLevel().equals(Level.ERROR));
+    }
+
+    @Test
+    void shouldRecognizeARefusalBySwitchWithoutAllocating() {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        apply(open("payments"));
+        Throwable refusal =
+                new IllegalStateException(CallNotPermittedException.createCallNotPermittedException(breaker));
+        boolean isBySwitch = Layers.isBySwitch(refusal);
+
+        long before = threads.getCurrentThreadAllocatedBytes();
+        for (int call = 0; call < 10_000; call++) {
+            isBySwitch &= Layers.isBySwitch(refusal);
+        }
+        long bytes = threads.getCurrentThreadAllocatedBytes() - before;
+
+        assertThat(isBySwitch).isTrue();
+        assertThat(bytes).isLessThan(10_000);
     }
 
     @Test

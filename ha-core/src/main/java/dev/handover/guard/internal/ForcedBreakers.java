@@ -9,11 +9,13 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.WeakHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,9 @@ public final class ForcedBreakers {
 
     private static final long LISTENERS_MILLIS = 50;
 
+    /** The names in {@link #FORCED} that are held open, so that a call needs no lock to read them. */
+    private static volatile Set<String> openNames = Set.of();
+
     private ForcedBreakers() {}
 
     /** Returns what gives the present switch of a guard, with one volatile read. */
@@ -36,7 +41,16 @@ public final class ForcedBreakers {
 
     /** Returns whether a switch holds a breaker of this name open, in any registry. */
     public static boolean isSwitchedOpen(String name) {
-        return List.copyOf(FORCED.values()).stream().anyMatch(forced -> name.equals(forced.openName));
+        return openNames.contains(name);
+    }
+
+    private static void collectOpenNames() {
+        synchronized (FORCED) {
+            openNames = FORCED.values().stream()
+                    .map(forced -> forced.openName)
+                    .filter(Objects::nonNull)
+                    .collect(Collectors.toUnmodifiableSet());
+        }
     }
 
     /** The state that a switch has given a breaker, and the one to return to. */
@@ -47,14 +61,32 @@ public final class ForcedBreakers {
         private @Nullable State given;
         private State own = State.CLOSED;
 
+        /** {@code OPEN} inherits the empty window of a forced state, and would divide by zero when a call ends. */
+        Forced(CircuitBreaker breaker) {
+            breaker.getEventPublisher().onStateTransition(event -> {
+                if (event.getStateTransition().getToState() == State.OPEN) {
+                    restore(breaker);
+                }
+            });
+        }
+
+        private synchronized void restore(CircuitBreaker breaker) {
+            if (given != null) {
+                set(breaker, given);
+            }
+        }
+
         synchronized void set(CircuitBreaker breaker, @Nullable State wanted) {
             State present = breaker.getState();
             if (present != given) { // the application or the breaker itself has set it
                 own = present == State.OPEN || present == State.HALF_OPEN ? State.CLOSED : present;
             }
             State next = wanted != null ? wanted : present == given ? own : present;
-            given = wanted;
-            openName = wanted == State.FORCED_OPEN ? breaker.getName() : null;
+            if (given != wanted) {
+                given = wanted;
+                openName = wanted == State.FORCED_OPEN ? breaker.getName() : null;
+                collectOpenNames();
+            }
             if (next != present) {
                 change(breaker, next);
             }
@@ -126,6 +158,7 @@ public final class ForcedBreakers {
         }
         groups.forEach((breaker, group) -> set(breaker, group, switches));
         registries.forEach(registry -> registry.internals().switches = switches);
+        collectOpenNames(); // a breaker may have been garbage-collected during its switch
     }
 
     /** Ends one switch of a closed node, except in registries in which a later node has replaced it. */
@@ -141,7 +174,7 @@ public final class ForcedBreakers {
 
     private static void set(CircuitBreaker breaker, String group, Map<String, BreakerSwitch> switches) {
         BreakerSwitch found = BreakerSwitch.find(switches, breaker.getName(), group);
-        Forced forced = found == null ? FORCED.get(breaker) : FORCED.computeIfAbsent(breaker, any -> new Forced());
+        Forced forced = found == null ? FORCED.get(breaker) : FORCED.computeIfAbsent(breaker, Forced::new);
         if (forced != null) { // in METRICS_ONLY, an application that opens its breaker would get an exception
             forced.set(breaker, found == null ? null : found.open() ? State.FORCED_OPEN : State.DISABLED);
         }

@@ -79,7 +79,7 @@ final class Dashboard {
                     SECONDS),
             new Panel(
                     "Failed calls of guards",
-                    "Per second, over all instances",
+                    "Per second, over all instances. A breaker that is disabled counts none",
                     "sum by (name) (rate(resilience4j_circuitbreaker_calls_seconds_count{@, kind=\"failed\"}[5m]))",
                     "{{name}}",
                     ""),
