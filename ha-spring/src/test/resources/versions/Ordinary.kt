@@ -18,9 +18,13 @@ import kotlinx.coroutines.flow.take
 import kotlinx.coroutines.flow.toList
 import kotlinx.coroutines.runBlocking
 import kotlinx.coroutines.withContext
+import org.aopalliance.intercept.MethodInterceptor
 import org.aspectj.lang.ProceedingJoinPoint
 import org.aspectj.lang.annotation.Around
 import org.aspectj.lang.annotation.Aspect
+import org.springframework.aop.framework.Advised
+import org.springframework.aop.support.NameMatchMethodPointcutAdvisor
+import org.springframework.beans.factory.config.BeanPostProcessor
 import org.springframework.boot.SpringApplication
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration
 import org.springframework.context.annotation.Import
@@ -106,6 +110,9 @@ open class Flows {
     private suspend fun privateRest(failure: IOException): Flow<String> = flow { emit(place()) }
 
     @Guarded("d")
+    open suspend fun audited(): Flow<String> = flowOf("tea")
+
+    @Guarded("d")
     open fun gaps(): Flow<String?> = flowOf("a", null, "b")
 
     @Guarded("d")
@@ -134,8 +141,20 @@ open class Cache {
     fun answer(call: ProceedingJoinPoint): Any = "from the cache"
 }
 
+/** Appends an advisor for one function, after the guard's. */
+class Audit : BeanPostProcessor {
+    override fun postProcessAfterInitialization(bean: Any, name: String): Any {
+        if (bean is Flows) {
+            val advisor = NameMatchMethodPointcutAdvisor(MethodInterceptor { println("audit ran"); it.proceed() })
+            advisor.setMappedName("audited")
+            (bean as Advised).addAdvisor(advisor)
+        }
+        return bean
+    }
+}
+
 @EnableAutoConfiguration
-@Import(Renamed::class, Flows::class, Cache::class, Payments::class)
+@Import(Renamed::class, Flows::class, Cache::class, Audit::class, Payments::class)
 open class Shop
 
 @EnableAutoConfiguration
@@ -169,6 +188,7 @@ fun main(arguments: Array<String>) {
     show("aspect") { renamed.cached() }
     show("collector") { flows.plain().let { withContext(CoroutineName("south")) { it.toList() } } }
     show("caller") { flows.later().toList() + flows.refused().toList() }
+    show("audited") { flows.audited().toList() }
     show("gaps") { flows.gaps().toList() }
     show("taken") { AtomicInteger().let { "${flows.numbers(it).take(2).toList()} of $it" } }
     show("many") { flows.many().onEach { delay(1) }.toList().size }

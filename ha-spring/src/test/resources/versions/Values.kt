@@ -7,6 +7,17 @@ import com.fasterxml.jackson.annotation.JsonTypeName
 import com.fasterxml.jackson.annotation.JsonValue
 import dev.handover.spring.jackson.JacksonCodec
 import java.util.UUID
+import kotlin.time.Duration
+import kotlin.time.Duration.Companion.seconds
+import tools.jackson.core.JsonGenerator
+import tools.jackson.core.JsonParser
+import tools.jackson.databind.DeserializationContext
+import tools.jackson.databind.SerializationContext
+import tools.jackson.databind.ValueDeserializer
+import tools.jackson.databind.ValueSerializer
+import tools.jackson.databind.annotation.JsonDeserialize
+import tools.jackson.databind.annotation.JsonSerialize
+import tools.jackson.databind.json.JsonMapper
 
 @JvmInline
 value class Id(val value: String)
@@ -19,6 +30,43 @@ value class Note(val value: String?)
 
 @JvmInline
 private value class Token(val value: UUID)
+
+@JvmInline
+@JsonSerialize(using = SkuWriter::class)
+@JsonDeserialize(using = SkuReader::class)
+value class Sku(val number: Int)
+
+class SkuWriter : ValueSerializer<Any>() {
+    override fun serialize(sku: Any, to: JsonGenerator, context: SerializationContext) {
+        to.writeString("sku-${(sku as Sku).number}")
+    }
+}
+
+class SkuReader : ValueDeserializer<Any>() {
+    override fun deserialize(from: JsonParser, context: DeserializationContext): Any =
+        Sku(from.string.removePrefix("sku-").toInt())
+}
+
+@JvmInline
+@JsonDeserialize(using = CodeReader::class)
+value class Code(val text: String)
+
+class CodeReader : ValueDeserializer<Any>() {
+    override fun deserialize(from: JsonParser, context: DeserializationContext): Any =
+        Code(context.readTree(from).get("text").asString())
+}
+
+data class Computed(val tries: Int) {
+    val timeout: Duration get() = tries.seconds
+}
+
+data class Initialized(val tries: Int) {
+    val timeout: Duration = tries.seconds
+}
+
+data class Assigned(val tries: Int) {
+    var owner: Id = Id("none")
+}
 
 data class Plan(val id: String, val parts: Int = 1, val currency: String = "EUR", val note: String? = "none")
 
@@ -91,6 +139,8 @@ inline fun <reified T : Any> write(value: T) {
 }
 
 fun main() {
+    val asInPreview12 = JacksonCodec.of(Plan::class.java, JsonMapper())
+    println("own mapper: " + asInPreview12.decode("""{"id":"old","currency":"EUR"}""".toByteArray()))
     read<Plan>("""{"id":"old"}""")
     read<Options>("{}")
     read<Order>("""{"plans":[{"id":"nested"}]}""")
@@ -110,11 +160,16 @@ fun main() {
     write(Price(1, isNet = true, isFinal = true))
     write(Sparse("p", null, 0))
     write(Counted("p", 0))
+    write(Sku(7))
+    write(Code("c"))
+    write(Computed(0))
+    write(Initialized(0))
     write<Command>(Open)
 
     write<Command>(Close)
     write(Cached("p"))
     write(Id("p"))
+    write(Assigned(1).apply { owner = Id("p") })
     write(Refund(Id("p"), Cents(0)))
     write(Remark("p", Note(null)))
     write(Boxes(listOf(Id("a")), mapOf(Id("b") to Cents(2)), Cents(3), null, Token(UUID(0, 0))))

@@ -137,6 +137,8 @@ class KotlinIT {
                         "aspect: from the cache",
                         "collector: [south on own, south on own]",
                         "caller: [north on own, north on own, north on own]",
+                        "audit ran",
+                        "audited: [tea]",
                         "gaps: [a, null, b]",
                         "taken: [1, 2] of 2",
                         "many: 201",
@@ -154,6 +156,7 @@ class KotlinIT {
                 .as("values that are older than a property")
                 .containsSubsequence(
                         """
+                        own mapper: Plan(id=old, parts=0, currency=EUR, note=null)
                         read Plan(id=old, parts=1, currency=EUR, note=none)
                         read Options(parts=1, tags=[new])
                         read Order(plans=[Plan(id=nested, parts=1, currency=EUR, note=none)], size=1)
@@ -177,6 +180,10 @@ class KotlinIT {
                         wrote {"cents":1,"isNet":true,"final":true,"net":true} exactly
                         wrote {"id":"p","parts":0,"currency":"EUR"}
                         wrote {"id":"p"}
+                        wrote "sku-7"
+                        wrote {"text":"c"}
+                        wrote {"tries":0,"timeout-UwyO8pc":0}
+                        wrote {"tries":0,"timeout-UwyO8pc":0}
                         wrote {"@type":"open"}
                         wrote {"@type":"close"}
                         """
@@ -186,6 +193,7 @@ class KotlinIT {
                         """
                         wrote {"id":"p"}
                         wrote "p"
+                        wrote {"tries":1,"owner":"p"}
                         wrote {"id":"p","cents":0,"reason":"unknown"}
                         wrote {"id":"p","note":null,"parts":1}
                         wrote {"ids":["a"],"sums":{"b":2},"tip":3,"last":null,"token":"00000000-0000-0000-0000-000000000000"}

@@ -20,6 +20,8 @@ import tools.jackson.databind.JacksonModule;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.annotation.JsonSerialize;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedClass;
@@ -94,9 +96,22 @@ final class KotlinClasses extends NopAnnotationIntrospector {
     @Override
     public @Nullable String findImplicitPropertyName(MapperConfig<?> config, AnnotatedMember member) {
         Matcher name = ACCESSOR.matcher(member instanceof AnnotatedMethod ? member.getName() : "");
-        return name.matches() && isKotlin(member.getDeclaringClass())
-                ? Character.toLowerCase(name.group(1).charAt(0)) + name.group(2)
+        if (!name.matches() || !isKotlin(member.getDeclaringClass())) {
+            return null;
+        }
+        String property = Character.toLowerCase(name.group(1).charAt(0)) + name.group(2);
+        return state(member.getDeclaringClass())
+                        .anyMatch(field -> field.getName().equals(property) && isAssignable(field))
+                ? property
                 : null;
+    }
+
+    /** Returns false for a property that the class computes itself. Jackson alone stores that, with the hash. */
+    private static boolean isAssignable(Field field) {
+        return !Modifier.isFinal(field.getModifiers())
+                || Stream.of(field.getDeclaringClass().getDeclaredConstructors())
+                        .flatMap(constructor -> Stream.of(constructor.getParameters()))
+                        .anyMatch(parameter -> parameter.getName().equals(field.getName()));
     }
 
     /** Finds a constructor that takes a value class, which the compiler makes private. */
@@ -130,14 +145,19 @@ final class KotlinClasses extends NopAnnotationIntrospector {
     /** A value class is written as its content, also where it is boxed, such as in a list. */
     @Override
     public @Nullable Boolean hasAsValue(MapperConfig<?> config, Annotated member) {
-        return member instanceof AnnotatedField field && box(field.getDeclaringClass()) != null ? true : null;
+        return member instanceof AnnotatedField field && box(config, field.getDeclaringClass()) != null ? true : null;
     }
 
-    /** Returns the same as {@link #boxing}, but null if the class has a creator of its own. */
-    private static @Nullable Method box(Class<?> type) {
+    /** Returns the same as {@link #boxing}, but null if the class has its own creator, serializer or deserializer. */
+    private static @Nullable Method box(MapperConfig<?> config, Class<?> type) {
         return boxing(type)
                 .filter(any -> Stream.of(type.getDeclaredMethods())
                         .noneMatch(one -> one.isAnnotationPresent(JsonCreator.class)))
+                .filter(any -> {
+                    AnnotatedClass own =
+                            config.classIntrospectorInstance().introspectClassAnnotations(config.constructType(type));
+                    return !own.hasAnnotation(JsonSerialize.class) && !own.hasAnnotation(JsonDeserialize.class);
+                })
                 .orElse(null);
     }
 
@@ -152,7 +172,7 @@ final class KotlinClasses extends NopAnnotationIntrospector {
             return null;
         }
         JavaType whole = annotated.getType();
-        Method box = box(type);
+        Method box = box(config, type);
         if (box != null) {
             JavaType content = config.getTypeFactory()
                     .resolveMemberType(state(type).findFirst().orElseThrow().getGenericType(), whole.getBindings());
@@ -173,7 +193,7 @@ final class KotlinClasses extends NopAnnotationIntrospector {
     @Override
     public @Nullable KeyDeserializer findKeyDeserializer(MapperConfig<?> config, Annotated annotated) {
         Conversion boxing =
-                box(annotated.getRawType()) == null ? null : findDeserializationConverter(config, annotated);
+                box(config, annotated.getRawType()) == null ? null : findDeserializationConverter(config, annotated);
         return boxing == null
                 ? null
                 : new KeyDeserializer() {

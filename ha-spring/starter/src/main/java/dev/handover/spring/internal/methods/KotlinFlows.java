@@ -17,6 +17,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
+import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
@@ -90,10 +91,20 @@ final class KotlinFlows {
             @Override
             public @Nullable Object invoke(MethodInvocation call) throws Throwable {
                 Advisor[] chain = proxy.getAdvisors();
-                return equals(chain[chain.length - 1].getAdvice()) // an advisor that was added later must run
-                        ? call(call.getThis(), call.getMethod(), call.getArguments())
-                        : call.proceed();
+                for (int later = chain.length - 1; !equals(chain[later].getAdvice()); later--) {
+                    if (applies(chain[later], call)) { // it would not run otherwise
+                        return call.proceed();
+                    }
+                }
+                return call(call.getThis(), call.getMethod(), call.getArguments());
             }
         }));
+    }
+
+    private static boolean applies(Advisor advisor, MethodInvocation call) {
+        Class<?> type = Objects.requireNonNull(call.getThis()).getClass();
+        return !(advisor instanceof PointcutAdvisor selective)
+                || (selective.getPointcut().getClassFilter().matches(type)
+                        && selective.getPointcut().getMethodMatcher().matches(call.getMethod(), type));
     }
 }
