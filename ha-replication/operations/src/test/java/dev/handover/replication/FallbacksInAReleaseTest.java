@@ -22,6 +22,7 @@ class FallbacksInAReleaseTest {
     private final WatchedCluster cluster = new WatchedCluster();
     private Colour blue;
     private Colour green;
+    private boolean blueKeepsPaying;
 
     private final class Colour {
         final Guard partner = Guard.named("partner")
@@ -70,6 +71,10 @@ class FallbacksInAReleaseTest {
     private void payFor(int seconds, BooleanSupplier until) throws InterruptedException {
         for (int call = 0; call < 5 * seconds && !until.getAsBoolean(); call++) {
             (green.service.isLive() ? green : blue).pay();
+            if (blueKeepsPaying && green.service.isLive()) {
+                blue.isRefused = green.isRefused;
+                blue.pay();
+            }
             cluster.simulator.sleep(Duration.ofMillis(200));
         }
     }
@@ -107,6 +112,14 @@ class FallbacksInAReleaseTest {
         blue.isRefused = true;
         green.isRefused = true;
         payFor(1, () -> false);
+
+        assertThat(release().outcome()).isEqualTo(SwitchStep.COMMITTED);
+    }
+
+    @Test
+    void shouldCommitInAnOutageThatBeginsWithTheBakeAndHitsBothVersions() throws InterruptedException {
+        green.isRefused = true;
+        blueKeepsPaying = true;
 
         assertThat(release().outcome()).isEqualTo(SwitchStep.COMMITTED);
     }

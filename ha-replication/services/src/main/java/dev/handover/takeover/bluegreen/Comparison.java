@@ -77,22 +77,28 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
         if (reports(current.from()).allMatch(report -> report.vitals().guards() == null)) {
             return Difference.NONE;
         }
-        Map<String, GuardCalls> old = guards(current.from());
-        Map<String, GuardCalls> since = guards(current.to());
+        Map<String, GuardCalls> old = guards(current.from(), GuardCalls.Report::before);
+        Map<String, GuardCalls> meanwhile = guards(current.from(), GuardCalls.Report::since);
+        Map<String, GuardCalls> since = guards(current.to(), GuardCalls.Report::since);
         episodes(current.from()).keySet().forEach(open -> since.remove(GuardCalls.signal(open)));
         long sliceNanos = Slice.nanosIn(current.plan().bakeTime());
         return since.entrySet().stream()
                 .filter(one -> !fresh.ignores(one.getKey()))
-                .map(one ->
-                        one.getValue().judge(one.getKey(), old.getOrDefault(one.getKey(), GuardCalls.NONE), sliceNanos))
+                .map(one -> one.getValue()
+                        .judge(
+                                one.getKey(),
+                                old.getOrDefault(one.getKey(), GuardCalls.NONE),
+                                meanwhile.getOrDefault(one.getKey(), GuardCalls.NONE),
+                                sliceNanos))
                 .reduce(Difference.NONE, Difference::or);
     }
 
-    private Map<String, GuardCalls> guards(String colour) {
+    private Map<String, GuardCalls> guards(String colour, Function<GuardCalls.Report, Map<String, GuardCalls>> part) {
         Map<String, GuardCalls> all = new TreeMap<>();
         reports(colour)
                 .map(report -> report.vitals().guards())
                 .filter(Objects::nonNull)
+                .map(part)
                 .forEach(own -> own.forEach((signal, calls) -> all.merge(signal, calls, GuardCalls::plus)));
         return all;
     }
@@ -139,8 +145,8 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
                 .filter(name -> !fresh.ignores(name))
                 .forEach(name -> all.add(
                         new ReleaseView.Signal(name, counts(old.before(name).latest()), counts(fresh.since(name)))));
-        Map<String, GuardCalls> before = guards(current.from());
-        guards(current.to()).forEach((name, since) -> {
+        Map<String, GuardCalls> before = guards(current.from(), GuardCalls.Report::before);
+        guards(current.to(), GuardCalls.Report::since).forEach((name, since) -> {
             GuardCalls usual = before.getOrDefault(name, GuardCalls.NONE);
             if (usual.total().failed() + since.total().failed() > 0 && !fresh.ignores(name)) {
                 all.add(new ReleaseView.Signal(name, counts(usual), counts(since)));

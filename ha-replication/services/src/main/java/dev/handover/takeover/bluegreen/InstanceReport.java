@@ -92,7 +92,7 @@ record InstanceReport(
      * @param refuses whether the application takes no requests
      * @param overdue operations that hang in the new version, or that were slow in the old one before the switch
      * @param breakers the lengths of the {@link BreakerEpisodes}: in the new version now, in the old one at the switch
-     * @param guards the calls of each guard, for the same times; null if the instance counts no fallbacks
+     * @param guards the calls of each guard; null if the instance counts no fallbacks
      */
     record Vitals(
             String unfit,
@@ -104,7 +104,7 @@ record InstanceReport(
             Signals signals,
             FinishingRuns finishing,
             Map<String, Long> breakers,
-            @Nullable Map<String, GuardCalls> guards) {
+            GuardCalls.@Nullable Report guards) {
         static final Vitals NONE = new Vitals(
                 "", false, 0, false, List.of(), Standby.UNKNOWN, Signals.NONE, FinishingRuns.NONE, Map.of(), null);
     }

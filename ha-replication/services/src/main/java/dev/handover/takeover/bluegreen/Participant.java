@@ -50,7 +50,7 @@ final class Participant {
     private final BreakerEpisodes episodes = new BreakerEpisodes();
     private Map<String, Long> breakers = Map.of();
     private final GuardHistory guardHistory;
-    private @Nullable Map<String, GuardCalls> guards;
+    private GuardCalls.@Nullable Report guards;
     private volatile boolean hasWarnedOfBreakers;
     private FinishingRuns finishing = FinishingRuns.NONE;
     private Signals signals = Signals.NONE;
@@ -187,7 +187,6 @@ final class Participant {
             if (step != null) {
                 step = null;
                 instance.traffic().endBake();
-                guardHistory.endBake();
                 signals = Signals.NONE;
                 guards = null;
                 hooks.cancel("the switch has ended");
@@ -295,6 +294,7 @@ final class Participant {
             long settling = Math.min(
                     LONGEST_SETTLING.toNanos(), current.plan().bakeTime().toNanos() / 3);
             instance.traffic().mark(settling, current.plan().bakeTime().toNanos() / 2);
+            guardHistory.beginBake(current.plan().bakeTime(), stepSinceNanos);
         } else {
             instance.traffic().endBake();
         }
@@ -305,13 +305,15 @@ final class Participant {
                     : Signals.NONE;
             Set<String> open = openBreakers();
             breakers = instance.colour().equals(current.from()) ? episodes.baseline(open, stepSinceNanos) : Map.of();
-            guards = current.trial() && instance.colour().equals(current.from()) ? guardHistory.calls() : null;
+            guards = current.trial() && instance.colour().equals(current.from())
+                    ? new GuardCalls.Report(guardHistory.baseline(), Map.of())
+                    : null;
             report = traffic(
                     instance.traffic().between(stepSinceNanos - BASELINE.toNanos(), stepSinceNanos, open.size()), null);
         }
         if (step == SwitchStep.BAKE && instance.colour().equals(current.to())) {
             episodes.beginBake(current.plan().bakeTime());
-            guardHistory.beginBake(current.plan().bakeTime(), stepSinceNanos);
+            guards = new GuardCalls.Report(Map.of(), Map.of());
         }
     }
 
@@ -429,9 +431,11 @@ final class Participant {
             Set<String> open = openBreakers();
             if (instance.colour().equals(current.to())) {
                 breakers = episodes.observe(open, now);
-                guards = guardHistory.calls();
                 TrafficSample ended = instance.traffic().between(now - Variation.LONG.toNanos(), now, 0);
                 overdue = overdueOperations(SEVERAL, ended.timed() + ended.errors() == 0);
+            }
+            if (guards != null) {
+                guards = new GuardCalls.Report(guards.before(), guardHistory.sinceBake());
             }
             refreshedNanos = now;
             signals = instance.traffic().signalsSinceMark(signals, ignoredSignals);

@@ -25,7 +25,7 @@ final class SignalGroup {
     /** Accepted probability of a false alarm, however many signals there are. */
     static final double FALSE_ALARMS = 0.004;
     /** Increase of one signal's share of failures that does not matter. */
-    private static final double ERROR_MARGIN = 0.05;
+    static final double ERROR_MARGIN = 0.05;
     /** The same for its share of slow slices. */
     private static final double SLOW_MARGIN = 0.3;
     /** Increase of a share, even over the worst slice, that leaves no doubt. */

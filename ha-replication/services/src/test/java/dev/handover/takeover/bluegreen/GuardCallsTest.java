@@ -52,12 +52,76 @@ class GuardCallsTest {
         "40, 160, PASS",
         "-1, 999, PASS", // the old version has the outage, too
         "-200, 999, PASS",
-        "30, 999, FAIL"
+        "30, 999, PASS", // the new version got results before it
+        "3, 999, PASS",
+        "30, 177, PASS",
+        "1, 999, FAIL" // cannot be told from a broken version
     })
     void shouldCommitAGoodVersionInAnOutage(int from, int until, Verdict verdict) {
         assertThat(play(second -> second >= from && second <= until ? FALLS_BACK : WORKS)
                         .verdict())
                 .isEqualTo(verdict);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1, 999, 0, PASS", // the old version fails, too
+        "30, 999, 29, PASS",
+        "30, 29, 29, PASS", // its calls end before the outage
+        "1, 999, 999, FAIL",
+        "30, 999, 999, FAIL"
+    })
+    void shouldCompareWithTheCallsThatTheOldVersionStillMakes(
+            int failsFrom, int oldCallsUntil, int oldWorksUntil, Verdict verdict) {
+        played.oldGuardCalls = second ->
+                second > oldCallsUntil ? Map.of() : Map.of("partner", second > oldWorksUntil ? FALLS_BACK : WORKS);
+
+        assertThat(play(second -> second >= failsFrom ? FALLS_BACK : WORKS).verdict())
+                .isEqualTo(verdict);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"21, 25, 35, 120", "21, 25, 35, 140", "21, 25, 35, 999", "1, 5, 50, 130"})
+    void shouldCommitAGoodVersionWhoseGuardWasOpenedForAPartOfAnOutage(int from, int opened, int resumed, int until) {
+        Finding finding = play(second -> second >= opened && second <= resumed
+                ? new GuardCounts(0, 0, 0, true)
+                : second >= from && second <= until ? FALLS_BACK : WORKS);
+
+        assertThat(finding.verdict()).isEqualTo(Verdict.PASS);
+    }
+
+    @Test
+    void shouldWaitForTheEndOfAnOutageFromTheFirstFallback() {
+        Finding finding =
+                play(second -> second <= 0 || second > 120 ? WORKS : second < 40 ? GuardCounts.NONE : FALLS_BACK);
+
+        assertThat(finding.verdict()).isEqualTo(Verdict.PASS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, FAIL", "2, FAIL", "3, PASS"})
+    void shouldTakeOnlySeveralFailuresOfTheOldVersionForAnOutage(int failures, Verdict verdict) {
+        GuardCounts last = new GuardCounts(0, failures, failures, false);
+
+        Finding finding = play(second -> second > 0 ? FALLS_BACK : second == 0 ? last : WORKS);
+
+        assertThat(finding.verdict()).isEqualTo(verdict);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "10, 1, 999, FAIL", // such as one of the guard's methods
+        "4, 1, 999, PASS",
+        "10, 30, 999, PASS", // outages of a part of the partner
+        "10, 1, 120, PASS"
+    })
+    void shouldJudgeAFewFallbacksWhereTheOldVersionHadNone(int percent, int from, int until, Verdict verdict) {
+        Finding finding = play(second -> second >= from && second <= until
+                ? new GuardCounts(100 - percent, percent, percent, false)
+                : new GuardCounts(100, 0, 0, false));
+
+        assertThat(finding.verdict()).isEqualTo(verdict);
+        assertThat(finding.reason().startsWith("fallbacks answer more calls")).isEqualTo(verdict == Verdict.FAIL);
     }
 
     @Test
@@ -114,7 +178,7 @@ class GuardCallsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1, 0.05", "0.1, 0.3", "1, 0.3", "1, 0.7"})
+    @CsvSource({"0.1, 0.05", "1, 0.01", "1, 0.03", "0.1, 0.3", "1, 0.3", "1, 0.7"})
     void shouldTellEqualFromBrokenVersionsWhereFallbacksAreUsual(double callsPerSecond, double usual) {
         SplittableRandom random = new SplittableRandom(1);
         int[] rolledBack = new int[2];
@@ -136,8 +200,9 @@ class GuardCallsTest {
     @Test
     void shouldReadWhatItWrites() {
         Outcomes calls = new Outcomes(1, 0, 2, 3);
-        Map<String, GuardCalls> guards =
-                Map.of("guard a|b=c\n", new GuardCalls(calls, List.of(new Slice(7, calls, 0, 0)), true));
+        GuardCalls one = new GuardCalls(calls, List.of(new Slice(7, calls, 0, 0)), true, new Outcomes(1, 0, 0, 0), 5);
+        GuardCalls.Report guards =
+                new GuardCalls.Report(Map.of("guard a|b=c\n", one), Map.of("guard d", one.plus(one)));
         Fields fields = Fields.ofFormat(1);
         assertThat(GuardCalls.decode(fields)).isNull();
 

@@ -34,11 +34,13 @@ final class PlayedSwitch {
     /** The calls of each guard in each second. */
     IntFunction<Map<String, GuardCounts>> guardCalls = at -> Map.of();
 
+    /** The calls that the old version still makes in each second of the bake time. */
+    IntFunction<Map<String, GuardCounts>> oldGuardCalls = at -> Map.of();
+
     boolean oldCountsFallbacks = true;
     List<String> ignored = List.of();
-    private final GuardHistory guards = new GuardHistory(0);
-    private final Map<String, GuardCounts> guardCounts = new TreeMap<>();
-    private Map<String, GuardCalls> oldGuards;
+    private final Guards oldGuards = new Guards();
+    private final Guards freshGuards = new Guards();
     /** Time since the switch. The new version gets the work from 1 on. */
     int second;
 
@@ -68,22 +70,23 @@ final class PlayedSwitch {
             now.addAndGet(SECOND);
             workOfASecond.accept(old);
             old.tick();
-            callGuards();
+            oldGuards.call(guardCalls);
             episodes.observe(openBreakers.apply(second), now.get());
         }
         TrafficSample before = old.between(
                 now.get() - 60 * SECOND, now.get(), openBreakers.apply(0).size());
         Map<String, Long> oldBreakers = episodes.baseline(openBreakers.apply(0), now.get());
         episodes.beginBake(bake.plan().bakeTime());
-        oldGuards = oldCountsFallbacks ? guards.calls() : null;
-        guards.beginBake(bake.plan().bakeTime(), now.get());
+        oldGuards.beginBake();
+        freshGuards.beginBake();
         Signals baseline = old.baseline();
         long bakeSeconds = bake.plan().bakeTime().toSeconds();
         List.of(old, fresh).forEach(monitor -> monitor.mark(5 * SECOND, bakeSeconds * SECOND / 2));
         for (; ; second++) {
             now.addAndGet(SECOND);
             workOfASecond.accept(fresh);
-            callGuards();
+            oldGuards.call(oldGuardCalls);
+            freshGuards.call(guardCalls);
             SortedMap<NodeId, InstanceReport> reports = new TreeMap<>();
             reports.put(NodeId.of("blue"), report("blue", old, before, baseline, oldBreakers));
             Map<String, Long> breakers = episodes.observe(openBreakers.apply(second), now.get());
@@ -98,13 +101,28 @@ final class PlayedSwitch {
         }
     }
 
-    private void callGuards() {
-        guardCalls
-                .apply(second)
-                .forEach((name, added) -> guardCounts.merge(name, added, (sum, next) -> new GuardCounts(
-                                sum.results(), sum.failures(), sum.fallbacks(), false)
-                        .plus(next)));
-        guards.observe(guardCounts, now.get());
+    /** The guards of one version. */
+    private final class Guards {
+        private final GuardHistory history = new GuardHistory(0);
+        private final Map<String, GuardCounts> counts = new TreeMap<>();
+        private Map<String, GuardCalls> before = Map.of();
+
+        void call(IntFunction<Map<String, GuardCounts>> calls) {
+            calls.apply(second)
+                    .forEach((name, added) -> counts.merge(name, added, (sum, next) -> new GuardCounts(
+                                    sum.results(), sum.failures(), sum.fallbacks(), false)
+                            .plus(next)));
+            history.observe(counts, now.get());
+        }
+
+        void beginBake() {
+            before = history.baseline();
+            history.beginBake(bake.plan().bakeTime(), now.get());
+        }
+
+        GuardCalls.Report report() {
+            return new GuardCalls.Report(before, history.sinceBake());
+        }
     }
 
     private InstanceReport report(
@@ -132,6 +150,6 @@ final class PlayedSwitch {
                         monitor.signalsSinceMark(baseline, ignored),
                         monitor == old ? finishing : FinishingRuns.NONE,
                         breakers,
-                        monitor == old ? oldGuards : guards.calls()));
+                        monitor == fresh ? freshGuards.report() : oldCountsFallbacks ? oldGuards.report() : null));
     }
 }
