@@ -7,18 +7,12 @@ import java.util.SortedSet;
 
 /**
  * Thrown when a node was not announced, because another running process has announced itself under the same id and has
- * a group in common with it. The message names the id, the
- * address of the other process, the groups, and the remedy.
+ * a group in common with it. The message names the id, the other process's address, the groups, and the remedy.
  */
 public final class NodeIdInUseException extends StoreRefusedException {
     private static final long serialVersionUID = 1L;
 
-    /** Creates the exception for the process that uses the id, and the groups that both have joined. */
-    public NodeIdInUseException(Member other, SortedSet<GroupId> common) {
-        this(other, common, "");
-    }
-
-    /** Creates the same exception, with a text that the store appends to the message. */
+    /** Takes the process that uses the id, the groups that both have joined, and a text for the end of the message. */
     public NodeIdInUseException(Member other, SortedSet<GroupId> common, String detail) {
         super("node id '" + other.node() + "' is in use: another process runs as node " + other.node() + " at "
                 + other.host() + ":" + other.port() + " and has joined " + common + ", too"

@@ -388,7 +388,7 @@ final class SelfAnnouncement implements Watcher {
         private void replaceIfEnded(ZooKeeper zooKeeper, Rival known, SortedSet<GroupId> common, Stat stat) {
             known.runs.thenAccept(runs -> {
                 if (runs) {
-                    fail(new NodeIdInUseException(known.member, common));
+                    fail(new NodeIdInUseException(known.member, common, ""));
                 } else {
                     replace(zooKeeper, stat);
                 }
