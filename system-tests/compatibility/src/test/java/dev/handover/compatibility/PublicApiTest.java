@@ -48,7 +48,8 @@ class PublicApiTest {
 
     @Test
     void shouldFollowSignaturesButNoProseOrComment() {
-        ShownCode shown = ShownCode.ofPage("A FencedException, and `HaNode`.\n```java\n// Partitions\nnode.close();\n```\n");
+        ShownCode shown =
+                ShownCode.ofPage("A FencedException, and `HaNode`.\n```java\n// Partitions\nnode.close();\n```\n");
 
         assertThat(types.notNeededBy(shown))
                 .contains("dev.handover.FencedException", "dev.handover.takeover.partition.Partitions")
