@@ -27,7 +27,7 @@ class SpringPageTest {
     private static final Pattern PROPERTIES = Pattern.compile("(?s)```properties\n(.*?)```");
     /** The meters and observations that pages name. They look like properties. */
     private static final Pattern METER = Pattern.compile("handover\\.(submit|read|apply|leader\\.only|leadership\\..*"
-            + "|job\\.missed|sessions\\.evicted|guard\\.given\\.up"
+            + "|job\\.missed|sessions\\.evicted|guard\\.given\\.up|guard\\.fallbacks"
             + "|bluegreen\\..*|partitions|site|proof|recovery|availability|redundancy|archive\\.behind)");
 
     @Test
