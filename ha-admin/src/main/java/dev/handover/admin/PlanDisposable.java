@@ -54,7 +54,7 @@ final class PlanDisposable {
                                 "a failover if the leader is among them",
                                 "none, if one in-sync copy is left"),
                         List.of(link(ALL), "the groups stop, and return by themselves", lossWithAll()),
-                        List.of(link(AWAY), "no failover; after the store lease, calls fail", "none"),
+                        List.of(link(AWAY), "no failover; writes fail, and after the store lease all calls", "none"),
                         List.of(
                                 link(RESTORED),
                                 "the groups stop, and begin a new history by themselves",
@@ -104,8 +104,8 @@ final class PlanDisposable {
                 + " wait. If writes may be lost,"
                 + " an error in the new leader's log names the time of the restored state.");
         out.heading(2, AWAY);
-        out.paragraph("Bring the database back. **Restart no instance meanwhile**: a new one cannot join, and the"
-                + " archive lacks the latest changes. The groups continue by themselves.");
+        out.paragraph("Bring the database back. **Restart no instance meanwhile**: a new one cannot join."
+                + " The groups continue by themselves.");
         out.heading(2, RESTORED);
         out.paragraph("**Leave the instances running**, because their copies are newer than the backup. They notice"
                 + " the older state, and continue from the most recent copy. Let the platform replace those that"

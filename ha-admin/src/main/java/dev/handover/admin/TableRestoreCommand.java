@@ -239,8 +239,7 @@ final class TableRestoreCommand {
         }
         return "Done. Raise each counter whose numbers must be unique, with "
                 + lines.line("counter set COUNTER HIGHEST_USED", Map.of())
-                + ". Then start the instances. If their archive still replaces the table, first set"
-                + " handover.archive.beside-table=true."
+                + ". Then start the instances."
                 + (changes.stream().allMatch(GroupChange::startsAtOnce)
                         ? ""
                         : " They first wait for the store lease and a margin, because no orderly stop is recorded.")

@@ -5,9 +5,7 @@ package dev.handover.internal;
  * these texts are a format, and must not be reworded.
  */
 public enum ChangeKind {
-    /** A leadership transfer, because the leader cannot use the archive. */
-    TRANSFER_FOR_ARCHIVE,
-    /** Any other leadership transfer. */
+    /** A leadership transfer. */
     TRANSFER,
     FAILOVER,
     /** A tool has restored a disposable group. */
@@ -20,13 +18,10 @@ public enum ChangeKind {
     RESTART,
     OTHER;
 
-    /** Ends the reason of a {@link #TRANSFER_FOR_ARCHIVE}. */
-    public static final String ARCHIVE_UNUSABLE = "it cannot use the archive";
-
     /** Returns the kind of a stored reason. */
     public static ChangeKind of(String reason) {
         if (reason.startsWith("transfer from ")) {
-            return reason.endsWith(ARCHIVE_UNUSABLE) ? TRANSFER_FOR_ARCHIVE : TRANSFER;
+            return TRANSFER;
         } else if (reason.startsWith("take-over from ")) {
             return FAILOVER;
         } else if (reason.startsWith("restored from the archive")) {
@@ -43,7 +38,7 @@ public enum ChangeKind {
 
     /** Returns whether the leader has handed over. */
     public boolean isTransfer() {
-        return this == TRANSFER || this == TRANSFER_FOR_ARCHIVE;
+        return this == TRANSFER;
     }
 
     /** Returns whether the reason names the former leader, after the word "from". */

@@ -18,7 +18,7 @@ import org.springframework.test.annotation.DirtiesContext;
             "handover.store-lease=20s",
             "handover.write-through=true",
             "handover.write-through-groups=shared",
-            "handover.archive.beside-table=true",
+            "handover.quick-restart=true",
             "handover.temporary-directory=unused",
             "handover.archive.interval=2s"
         })

@@ -39,6 +39,7 @@ class StorePropertyTest {
         database  | spring.application.name=                      | spring.application.name: is not set                 | or handover.cluster
         database  | spring.application.name=Tea Shop              | 'Tea Shop' cannot be the name of a cluster          | or handover.cluster
         database  | handover.store-lease=30                       | '30' has no unit                                    | 30s
+        database  | handover.archive.beside-table=false           | handover.archive.beside-table                       | remove the setting
         database  | handover.write-through-groups=a/b             | handover.write-through-groups                       | a/b
         database  | handover.store-lease=2s                       | handover.store-lease: storeLease                    | PT5S
         database  | handover.spare=1                              | handover.spare: spare is 1 for a disposable node    | remove the setting
@@ -64,7 +65,7 @@ class StorePropertyTest {
         zookeeper | handover.voters=self             | handover.voters: is set beside handover.store=zookeeper
         zookeeper | handover.write-through=true      | handover.write-through: applies only to disposable instances
         zookeeper | handover.write-through-groups=a  | handover.write-through-groups: applies only to disposable
-        zookeeper | handover.archive.beside-table=on | handover.archive.beside-table: applies only to disposable
+        zookeeper | handover.quick-restart=on        | handover.quick-restart: applies only to disposable
         """)
     void shouldRefuseWhatContradictsAnotherStore(String store, String property, String problem) {
         runner.withPropertyValues("handover.store=" + store, property)

@@ -383,6 +383,7 @@ final class MessageCodec {
             case READY -> Wire.READINESS + 1;
             case APPLYING -> Wire.READINESS + 2;
             case STOPPING -> Wire.READINESS + 3;
+            case WITHOUT_TABLE -> Wire.READINESS + 5;
         };
     }
 

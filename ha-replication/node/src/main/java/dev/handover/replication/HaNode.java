@@ -103,10 +103,8 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      * <p>With ZooKeeper as its {@link Builder#configurationStore}, it has elections, jobs and blue-green, but no
      * replicated data.
      *
-     * <p>Its groups are archived in the database, and the next instance continues from there when all have ended.
-     * Nothing is lost if the last one was closed or killed, because an instance that is alone stores each write in the
-     * database. If several are in sync and all are killed at once, the last second or two of changes are lost, unless
-     * you set {@link Builder#writeThrough(boolean)}. See {@code docs/operations/losses.md}.
+     * <p>Each write is stored in the database before it is acknowledged, and the next instance continues from there
+     * when all have ended or were killed. See {@code docs/operations/losses.md}.
      */
     public static Builder builder() {
         return new Builder(null);

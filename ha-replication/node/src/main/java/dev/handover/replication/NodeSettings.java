@@ -65,7 +65,7 @@ abstract class NodeSettings {
     String acceptedDifference = "";
     long snapshotMarginBytes = 256L << 20;
     long snapshotMarginEntries = ProtocolOptions.defaults().snapshotMarginEntries();
-    int maxFeatureLevel = FeatureLevels.SHARED_STATE;
+    int maxFeatureLevel = FeatureLevels.LONG_LEASE;
     double clockDrift = LeaseOptions.OFF.drift();
     boolean learner;
     final Map<String, String> attributes = new TreeMap<>();
@@ -199,10 +199,11 @@ abstract class NodeSettings {
     /**
      * Sets how long elections, and all groups of a {@linkplain HaNode#builder() disposable} node, serve while the store
      * does not answer; default 30 s, from 5 s to 1 h. After all in-sync replicas were killed, the next instance waits
-     * for this time, a tenth more, and 10 s. A group keeps the longest lease of its nodes until all of them have ended.
+     * for this time and a tenth more. A group keeps the longest lease of its nodes until all of them have ended.
      *
-     * <p>The lease also bounds a loss: writes are refused while the archive lacks changes of this age, or of 14 s more
-     * than the archive's interval if that is longer.
+     * <p>Without {@linkplain #writeThrough(boolean) write-through}, that wait is 10 s longer, and the lease also bounds
+     * a loss: writes are refused while the archive lacks changes of this age, or of 14 s more than the archive's
+     * interval if that is longer.
      */
     public HaNode.Builder storeLease(Duration value) {
         layout.storeLease = value;
@@ -497,7 +498,7 @@ abstract class NodeSettings {
      * uploads, a follower if there is one. Set it on all nodes. Commits never wait for it. The node closes the store,
      * also if {@link HaNode.Builder#start} fails. If several nodes of one process share it, the last one closes it.
      *
-     * <p>On a disposable node, this archive replaces the table unless you set {@link #archiveBesideTable}.
+     * <p>A disposable node keeps its table beside this archive. The archive's keys do not apply to the table.
      */
     public HaNode.Builder archive(ArchiveSettings settings) {
         persistence.archive = settings;
@@ -505,27 +506,40 @@ abstract class NodeSettings {
     }
 
     /**
-     * Sets whether a disposable node keeps the table of its database although it has another {@linkplain
-     * #archive(ArchiveSettings) archive}, which then is a further copy; default false. True is recommended: without the
-     * table, even a kill of the only instance can lose acknowledged writes. The other archive's keys do not apply to
-     * the table.
+     * Confirms that a disposable node keeps the table of its database beside another {@linkplain
+     * #archive(ArchiveSettings) archive}, which it always does.
+     *
+     * @throws IllegalArgumentException for false
      */
     public HaNode.Builder archiveBesideTable(boolean value) {
-        persistence.besideTable = value;
+        if (!value) {
+            throw new IllegalArgumentException("archiveBesideTable is false, but no archive can replace the database's"
+                    + " table, which has each write before it is acknowledged; remove the setting");
+        }
         return self();
     }
 
     /**
      * Sets whether a {@linkplain HaNode#builder() disposable} node stores each write in the database before it
-     * acknowledges it, even while other instances are in sync; default false. Nothing is then lost if all instances are
-     * killed at once, and the next one serves within seconds. Reads stay local.
+     * acknowledges it; default true. Nothing is then lost if all instances are killed at once. Without the database,
+     * writes wait and then fail, and reads continue for the {@link #storeLease}.
      *
-     * <p>In return, each write waits for a commit of the database. Without the database, writes stop at once, reads
-     * after 2 s and jobs after 8 s. The value has an effect on the node that leads, so use the same one on all nodes.
-     * It can be changed with a rolling restart. See {@code docs/operations/losses.md}.
+     * <p>With false, a write waits only for the memory of the in-sync instances, unless that is just one. <b>A kill of
+     * all instances then loses about 2 s of writes.</b> The value has an effect on the node that leads, so use the same
+     * one on all nodes. It can be changed with a rolling restart. See {@code docs/operations/losses.md}.
      */
     public HaNode.Builder writeThrough(boolean value) {
         persistence.writesAllThrough = value;
+        return self();
+    }
+
+    /**
+     * Sets whether groups that {@linkplain #writeThrough(boolean) write through} return within seconds after a kill of
+     * all instances, instead of after the {@link #storeLease}; default false. In return, their reads stop after 2 s
+     * without the database. Jobs keep the store lease. It can be changed with a rolling restart.
+     */
+    public HaNode.Builder quickRestart(boolean value) {
+        persistence.restartsQuickly = value;
         return self();
     }
 
@@ -555,10 +569,11 @@ abstract class NodeSettings {
     }
 
     /**
-     * Sets the highest feature level that this node supports (R20); default {@link FeatureLevels#SHARED_STATE}. A
-     * group adopts a higher level only if all its connected nodes support it, and never returns to a lower one. To be
-     * able to return to the previous release, set the present level on every node before its upgrade. Too low: a
-     * group with a higher level refuses the node. With this setting, the default of {@link #spare} is 0.
+     * Sets the highest feature level that this node supports; default 6, the newest. A group adopts a higher level
+     * only if all its connected nodes support it, and never returns to a lower one. To be able to return to the
+     * previous release, set the present level on every node before its upgrade. Too low: a group with a higher level
+     * refuses the node. With this setting, the default of {@link #spare} is 0. Below 6, groups that write through have
+     * the lease of {@link #quickRestart}.
      */
     public HaNode.Builder maxFeatureLevel(int value) {
         maxFeatureLevel = value;

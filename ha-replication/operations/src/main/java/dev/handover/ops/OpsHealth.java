@@ -235,7 +235,8 @@ public final class OpsHealth {
                             || role == Role.LEADER
                             || role == Role.LEARNER
                             || role == Role.STANDBY;
-                    return follows && status.stalled() == null ? null : situation(log);
+                    boolean reads = status.stalled() == null || node.internals().refusesOnlyCommands(log.group());
+                    return follows && reads ? null : situation(log);
                 },
                 () -> notInSync(log) == null
                         ? log.awaitInSync(confirmTimeout)

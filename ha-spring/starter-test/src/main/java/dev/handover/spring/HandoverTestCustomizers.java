@@ -69,7 +69,7 @@ final class HandoverTestCustomizers implements ContextCustomizerFactory {
                 properties.put("handover.store-lease", NOT_SET);
                 properties.put("handover.write-through", false);
                 properties.put("handover.write-through-groups", "");
-                properties.put("handover.archive.beside-table", false);
+                properties.put("handover.quick-restart", false);
                 properties.put("handover.temporary-directory", NOT_SET);
             }
             context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("handover-test", properties));

@@ -322,7 +322,7 @@ public final class Rehearsal {
                 new DatabaseArchiveStore(DatabaseRegisters.of(store).source(), store.cluster(), false)) {
             if (table.list(group + "/", "").items().isEmpty()) {
                 throw new IOException("the instances would not start from a restore, because they do not archive group "
-                        + group + " in the database. Set handover.archive.beside-table=true on them");
+                        + group + " in the database. Upgrade them to this release");
             }
             ReplacedStates scratch =
                     new ReplacedStates(table, "rehearsal-" + environment().randomUuid());

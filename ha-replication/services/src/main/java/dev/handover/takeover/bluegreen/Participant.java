@@ -139,17 +139,17 @@ final class Participant {
     }
 
     /**
-     * Returns whether both colours can read every level. A hold would then only keep the new version from using the
-     * newer commands of shared state, so that it could never pass its bake time.
+     * Returns whether both colours can read the newer commands of shared state. A hold would then only keep the new
+     * version from using them, so that it could never pass its bake time. No level rises beyond a running colour.
      */
-    private static boolean allReadEverything(Switching current, Evidence evidence) {
+    private static boolean allReadSharedState(Switching current, Evidence evidence) {
         Collection<InstanceReport> reports = evidence.reports().values();
         return evidence.complete()
                 && evidence.reports()
                         .keySet()
                         .containsAll(current.participants().keySet())
                 && reports.stream().anyMatch(report -> report.colour().equals(current.from()))
-                && reports.stream().allMatch(report -> report.featureLevel() >= FeatureLevels.HIGHEST);
+                && reports.stream().allMatch(report -> report.featureLevel() > FeatureLevels.SHARED_STATE);
     }
 
     void tick(@Nullable SwitchRecord record, Evidence evidence) {
@@ -181,7 +181,7 @@ final class Participant {
         }
         shareWantedVersion(record.versions().wanted(), covered);
         Switching current = record.open();
-        levelHeld.apply(covered, current != null && current.mayGoBack() && !allReadEverything(current, evidence));
+        levelHeld.apply(covered, current != null && current.mayGoBack() && !allReadSharedState(current, evidence));
         hooks.tick();
         if (current == null) {
             if (step != null) {

@@ -39,6 +39,9 @@ final class ArchiveConnection {
     /** The connection is returned when the configuration store has had none for this time. */
     private static final long YIELD_NANOS = TimeUnit.SECONDS.toNanos(15);
 
+    /** Time in which the pools of all nodes have connected again after an outage. */
+    private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private static final long END_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     /** One statement. */
@@ -69,10 +72,12 @@ final class ArchiveConnection {
 
     private long overdueNanos = OVERDUE_NANOS;
     private long slowNanos;
+    private long steadyNanos;
     private boolean isCheckPlanned;
 
     ArchiveConnection(Environment environment, ArchiveTable.Source source, ConnectionLife life, String cluster) {
         this.environment = environment;
+        steadyNanos = environment.nanoTime();
         worker = new ArchiveWorker(this, environment, source, life, cluster);
         workers.add(worker);
     }
@@ -121,8 +126,18 @@ final class ArchiveConnection {
         return request;
     }
 
-    long unconnectedNanos() {
-        return worker.unconnectedNanos();
+    long silentNanos() {
+        return worker.silentNanos();
+    }
+
+    /** Notes that this node has failed to use the database. */
+    synchronized void noteTrouble() {
+        steadyNanos = environment.nanoTime() + RETURN_NANOS;
+    }
+
+    /** D13: returns whether other nodes have had the time to return from an outage that this one has had, too. */
+    synchronized boolean isSteady() {
+        return storeSilentNanos == 0 && environment.nanoTime() - steadyNanos >= 0;
     }
 
     private String silence() {
@@ -139,6 +154,9 @@ final class ArchiveConnection {
      */
     synchronized void storeAnswers(boolean answers) {
         if (answers) {
+            if (storeSilentNanos != 0) {
+                noteTrouble();
+            }
             storeSilentNanos = 0;
             connectsEarly = true;
         } else if (storeSilentNanos == 0) {
@@ -209,6 +227,7 @@ final class ArchiveConnection {
         workers.removeIf(one -> !one.thread.isAlive());
         if (now - waitingNanos >= overdueNanos && workers.size() < MAX_WORKERS) {
             waitingNanos = now;
+            noteTrouble();
             ArchiveWorker substitute = worker.substitute(request);
             substitute.thread.start();
             workers.add(substitute);

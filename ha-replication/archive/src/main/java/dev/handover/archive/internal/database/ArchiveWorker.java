@@ -40,12 +40,11 @@ final class ArchiveWorker {
 
     // Written on the thread.
     private volatile @Nullable ArchiveTable table;
-    private volatile long disconnectedNanos;
+    private volatile long usedNanos;
     private @Nullable Successor successor;
     /** When a successor is to be requested. */
     private long renewalNanos;
 
-    private long usedNanos;
     /** When the table was first missed; 0 if it exists or was never seen. */
     private long missedNanos;
 
@@ -64,7 +63,7 @@ final class ArchiveWorker {
         this.source = source;
         this.life = life;
         this.cluster = cluster;
-        disconnectedNanos = environment.nanoTime();
+        usedNanos = environment.nanoTime();
         thread = environment.newLoop("handover-database-archive", this::turn);
     }
 
@@ -80,9 +79,9 @@ final class ArchiveWorker {
         return isConnecting;
     }
 
-    /** Returns for how long this worker has had no connection; 0 if it has one. */
-    long unconnectedNanos() {
-        return table == null ? environment.nanoTime() - disconnectedNanos : 0;
+    /** Returns the time since this worker has last connected, or completed a statement. */
+    long silentNanos() {
+        return environment.nanoTime() - usedNanos;
     }
 
     private long turn() {
@@ -173,6 +172,7 @@ final class ArchiveWorker {
         try {
             request.result().complete(execute(request.call()));
         } catch (DatabaseException e) {
+            owner.noteTrouble();
             ArchiveTable open = table;
             if (open != null && (e.kind() == Kind.READ_ONLY || !open.isUsable())) {
                 disconnect(true); // a new connection may reach a new primary server
@@ -250,7 +250,6 @@ final class ArchiveWorker {
     private void disconnect(boolean isBroken) {
         ArchiveTable open = table;
         if (open != null) {
-            disconnectedNanos = environment.nanoTime();
             table = null;
             if (isBroken) {
                 open.abort();

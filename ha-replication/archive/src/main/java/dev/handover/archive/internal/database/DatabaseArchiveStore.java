@@ -54,6 +54,7 @@ public final class DatabaseArchiveStore implements NewestStateStore, Environment
     private final Environment environment;
     private final String cluster;
     private final ArchiveConnection connection;
+    final TableProbe probe;
     /** Objects whose upload has failed, the oldest first. They may be visible although no standby has them. */
     private final Set<String> unconfirmed = new LinkedHashSet<>();
 
@@ -73,6 +74,7 @@ public final class DatabaseArchiveStore implements NewestStateStore, Environment
         this.cluster = cluster;
         connection = new ArchiveConnection(
                 environment, JdbcArchiveTable.source(source, readsStandbys), new ConnectionLife(dataSource), cluster);
+        probe = new TableProbe(environment, connection);
         connection.start();
     }
 

@@ -10,6 +10,7 @@ import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.LogObjects;
 import dev.handover.replication.database.internal.DatabaseException;
 import dev.handover.replication.protocol.internal.Effect;
+import dev.handover.replication.protocol.internal.FeatureLevels;
 import dev.handover.replication.protocol.internal.WriteThroughIds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * ~w/GROUP/EPOCH.FIRST.PREVIOUS_EPOCH.NONCE.PART   a part of a log object, with the entries from FIRST on
  * ~w/GROUP/EPOCH.m.LOG_ID                          the mark of a leader that knows this configuration
  * ~w/GROUP/EPOCH.n.NONCE                           the mark of a replica that proposes it
+ * ~w/GROUP/0.p.RANDOM                              a probe, which is deleted at once or with the earlier epochs
  *
  * mark: u8 format 1, u128 lineage, u8 has entries, i64 index, i64 epoch of that entry, i32 CRC32C
  * </pre>
@@ -49,9 +51,9 @@ public final class WriteThroughRows {
     private static final int PAGE = 1_000;
 
     /**
-     * Says that a leader has the short store lease.
+     * Says that a leader knows its configuration, and has the store lease that this gives it.
      *
-     * @param hasEntries whether it also writes its entries through
+     * @param hasEntries whether it writes its entries through
      * @param index every log that is as recent as this entry has all that was acknowledged before the mark
      */
     public record Mark(boolean hasEntries, long index, long indexEpoch) {}
@@ -76,9 +78,15 @@ public final class WriteThroughRows {
 
     // ---- the leader
 
-    /** Returns for how long this node has had no connection for the table; 0 if it has one. */
-    public long unconnectedNanos() {
-        return connection.unconnectedNanos();
+    /** Returns the time since the table has last answered this node. */
+    public long silentNanos() {
+        return connection.silentNanos();
+    }
+
+    /** L7: returns whether this node has just committed to the table. If that is unknown, it begins to find out. */
+    public boolean canStore() {
+        return store.probe.canStore(
+                prefix + HEX.toHexDigits(0L) + ".p." + store.environment().randomUuid());
     }
 
     /** Returns the change that stores the mark of this configuration's leader. */
@@ -112,13 +120,22 @@ public final class WriteThroughRows {
         return insertion(parts);
     }
 
+    /** Each part is a request of its own, so that a large entry is not taken for a silent connection. */
     private Change insertion(List<Part> parts) {
-        return () -> connection.submit(table -> {
-            for (Part part : parts) {
-                if (!table.insert(part) && !table.confirm(part.name())) { // an earlier attempt may have stored it
-                    throw new DatabaseException(
-                            DatabaseException.Kind.CONFLICT, "another statement was in the way of " + part.name());
-                }
+        return () -> {
+            CompletableFuture<Boolean> all = insert(parts.get(0));
+            for (Part part : parts.subList(1, parts.size())) {
+                all = all.thenCompose(done -> insert(part));
+            }
+            return all;
+        };
+    }
+
+    private CompletableFuture<Boolean> insert(Part part) {
+        return connection.submit(table -> {
+            if (!table.insert(part) && !table.confirm(part.name())) { // an earlier attempt may have stored it
+                throw new DatabaseException(
+                        DatabaseException.Kind.CONFLICT, "another statement was in the way of " + part.name());
             }
             return true;
         });
@@ -150,6 +167,23 @@ public final class WriteThroughRows {
         }
         names.addAll(List.of(
                 proposalName(stored), leaderName(stored.epoch(), stored), leaderName(stored.epoch() - 1, stored)));
+        return firstMark(names, stored);
+    }
+
+    /**
+     * L4: returns whether a mark shows that no leader has the long store lease. Where earlier leaders can have it, only
+     * one of the stored configuration does: until its leader knows that, they can serve without the database. Blocks.
+     */
+    public boolean showsShortLease(Configuration stored) throws IOException {
+        if (!WriteThroughIds.hasShortLease(stored)) {
+            return false;
+        }
+        return stored.featureLevel() < FeatureLevels.LONG_LEASE
+                ? markOf(stored) != null
+                : firstMark(List.of(proposalName(stored), leaderName(stored.epoch(), stored)), stored) != null;
+    }
+
+    private @Nullable Mark firstMark(List<String> names, Configuration stored) throws IOException {
         for (String name : names) {
             Optional<Part> row = connection.run(table -> Optional.ofNullable(table.select(name)));
             if (row.isPresent()) {

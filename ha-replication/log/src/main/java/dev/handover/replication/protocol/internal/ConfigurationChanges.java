@@ -107,9 +107,7 @@ final class ConfigurationChanges {
     }
 
     private boolean hasOnlyStoppingPartners() {
-        if (state.durability != Durability.WRITE_THROUGH
-                || WriteThroughIds.always(state.self)
-                || group.configuration.minInSync() > 1) {
+        if (state.durability != Durability.WRITE_THROUGH || group.configuration.minInSync() > 1) {
             return false;
         }
         boolean anyStops = false;
@@ -170,7 +168,7 @@ final class ConfigurationChanges {
     /** E2: lets any replica continue an election that this leader has got from one without a lease. */
     private void recordLease() {
         Configuration present = group.configuration;
-        if (state.recordsLease()
+        if (state.isElection
                 && !ElectionIds.isLeased(present)
                 && present.spare() == 0
                 && quorum.isServing()
@@ -184,26 +182,47 @@ final class ConfigurationChanges {
      * level. The request expires, so that a refused call does not close the way back later.
      */
     void levelRequested() {
-        int own = state.options.featureLevel();
-        if (own < FeatureLevels.SHARED_STATE || group.configuration.featureLevel() >= FeatureLevels.SHARED_STATE) {
+        if (state.options.featureLevel() < FeatureLevels.SHARED_STATE
+                || group.configuration.featureLevel() >= FeatureLevels.SHARED_STATE) {
             return;
         }
         requestedUntilNanos = state.now + state.options.failureTimeoutNanos();
+        askFollowers(FeatureLevels.SHARED_STATE);
+    }
+
+    private void askFollowers(int level) {
         // R2: no message before its epoch is durable
         if (state.epochIsDurable() && state.now - askedNanos >= state.options.heartbeatNanos()) {
             askedNanos = state.now;
             for (FollowerProgress follower : group.followers.values()) {
-                if (follower.featureLevel < FeatureLevels.SHARED_STATE && state.reachable(follower.id)) {
-                    state.send(follower.id.node(), new Message.Supports(group.configuration.epoch(), own));
+                if (follower.featureLevel < level && state.reachable(follower.id)) {
+                    state.send(
+                            follower.id.node(),
+                            new Message.Supports(group.configuration.epoch(), state.options.featureLevel()));
                 }
             }
         }
     }
 
+    /** L5: returns whether only the feature level keeps this leader from the long store lease, and could rise now. */
+    boolean needsLevelForLease() {
+        return WriteThroughIds.wantsLongLease(state.self)
+                && group.configuration.inSync().size() > 1
+                && group.configuration.featureLevel() < FeatureLevels.LONG_LEASE
+                && Math.min(state.options.featureLevel(), state.announcedLevel) >= FeatureLevels.LONG_LEASE
+                && !state.featureLevelHeld;
+    }
+
     /** R20: returns the level that is wanted, and that all replicas can read. */
     private int reachableLevel() {
+        if (needsLevelForLease()) {
+            askFollowers(FeatureLevels.LONG_LEASE);
+            if (FeatureLevels.common(FeatureLevels.LONG_LEASE, group.followers.values()) == FeatureLevels.LONG_LEASE) {
+                return FeatureLevels.combine(group.configuration.featureLevel(), FeatureLevels.LONG_LEASE);
+            }
+        }
         if (state.now < requestedUntilNanos
-                && !state.olderNodesRun
+                && state.announcedLevel >= FeatureLevels.SHARED_STATE
                 && !state.otherSiteIsOlder
                 && FeatureLevels.common(FeatureLevels.SHARED_STATE, group.followers.values())
                         == FeatureLevels.SHARED_STATE) {

@@ -134,17 +134,19 @@ public sealed interface Effect {
     /** The replica continues in a new history (D4). Its sessions may not exist there. */
     record HistoryChanged() implements Effect {}
 
-    /** An effect that only a leader has that is alone or always writes through, see {@link Durability}. */
-    sealed interface OfLoneLeader extends Effect {}
+    /** An effect that concerns the archive's table, see {@link Durability}. */
+    sealed interface OfTable extends Effect {}
+
+    /** The leader of this epoch asks to be replaced by a member that can commit to the table (L7). It is repeated. */
+    record LeaderCannotStore(long epoch) implements OfTable {}
 
     /**
-     * This leader writes through in this configuration, and uses the short store lease. The mark may be set (L2).
+     * This leader writes through in this configuration, with the lease that this gives it. The mark may be set (L2).
      *
      * @param index every log that is as recent as this entry has all that was acknowledged before
      * @param lastIndex end of the log
      */
-    record LeadsAlone(Configuration configuration, long index, long indexEpoch, long lastIndex)
-            implements OfLoneLeader {}
+    record LeadsAlone(Configuration configuration, long index, long indexEpoch, long lastIndex) implements OfTable {}
 
     /**
      * Stores entries in the database, after the mark of this epoch (L1). It is repeated until {@link
@@ -152,7 +154,7 @@ public sealed interface Effect {
      *
      * @param previousEpoch epoch of the entry before the first one
      */
-    record WriteThrough(long epoch, long previousEpoch, List<LogEntry> entries) implements OfLoneLeader {}
+    record WriteThrough(long epoch, long previousEpoch, List<LogEntry> entries) implements OfTable {}
 
     /**
      * A step of a take-over (failover) by this replica.

@@ -209,14 +209,17 @@ public sealed interface Event {
     /** Requests {@link FeatureLevels#SHARED_STATE} (R20). Repeat it until the configuration has that level. */
     record RequestFeatureLevel() implements Hint {}
 
-    /** Whether a node that cannot read {@link FeatureLevels#SHARED_STATE} has announced a replica (R20). */
-    record OlderNodes(boolean run) implements Hint {}
+    /** The highest level that all nodes can read which have announced a replica (R20). */
+    record AnnouncedLevel(int level) implements Hint {}
 
     /** Whether nodes of the other site hold {@link FeatureLevels#SHARED_STATE} back (R20). */
     record OtherSiteOlder(boolean older) implements Hint {}
 
     /** Whether the archive's table has been failing or silent for some seconds (L6). */
     record TableAway(boolean away) implements Hint {}
+
+    /** Whether this leader gets nothing into the archive's table, and asks to be replaced (L7). */
+    record CannotStore(boolean cannot) implements Hint {}
 
     /**
      * The nodes that have announced a replica of the group (R29).
@@ -250,6 +253,9 @@ public sealed interface Event {
 
     /** An event that only the replicas of a disposable group get. */
     sealed interface OfDisposable extends Event {}
+
+    /** Answers {@link Effect.LeaderCannotStore} of this epoch: this node has just committed to the table (L7). */
+    record CanStore(long epoch) implements Event {}
 
     /**
      * A linearizable read of the group's register has shown this lineage and no notice (D1). It replaces the store

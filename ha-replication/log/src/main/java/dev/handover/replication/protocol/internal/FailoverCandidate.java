@@ -108,8 +108,10 @@ final class FailoverCandidate {
                     || state.storeLease.isRequired()
                     || configuration.leader().equals(state.self);
         }
-        boolean seesNewcomer = state.connected.stream().anyMatch(node -> configuration.inSync().stream()
-                .noneMatch(member -> member.node().equals(node)));
+        boolean seesNewcomer = state.connected.stream()
+                .filter(node -> !state.readiness.isStopping(node))
+                .anyMatch(node -> configuration.inSync().stream()
+                        .noneMatch(member -> member.node().equals(node)));
         // Without a newcomer, it would only reopen a group that its leader has closed, or that it cannot close again.
         boolean isNeeded = seesNewcomer || stoppedEpoch != state.highestEpoch && configuration.minInSync() == 1;
         return isNeeded && !state.stopping && state.storeLease.isRequired() && !isWrong;
@@ -123,31 +125,48 @@ final class FailoverCandidate {
         agent.propose(known.version(), state.successor(configuration, state.self, inSync, reason));
     }
 
-    /**
-     * R31: replaces a leader that is heard, but cannot use the store. It stays in the set, because only the new
-     * leader's messages can show it that it was replaced.
-     */
+    /** R31: replaces a leader that cannot use the store. */
     void replaceLeaderWithoutStore() {
+        Configuration configuration = agent.configuration();
+        if (configuration != null
+                && state.withoutStore.contains(configuration.leader().node())) {
+            replaceHeardLeader("the store");
+        }
+    }
+
+    /** L7: has the node find out whether it can commit to the table, which the leader cannot. */
+    void leaderCannotStore(ReplicaId from) {
+        Configuration configuration = agent.configuration();
+        if (configuration != null && configuration.leader().equals(from) && configuration.isInSync(state.self)) {
+            state.effects.add(new Effect.LeaderCannotStore(configuration.epoch()));
+        }
+    }
+
+    /**
+     * R31, L7: replaces a leader that is heard, but has lost a part of the database. It stays in the set, because only
+     * the new leader's messages can show it that it was replaced.
+     */
+    void replaceHeardLeader(String lost) {
         VersionedConfiguration known = agent.known();
         if (known == null || !mayPropose() || following.suspects()) {
             return;
         }
         Configuration configuration = known.configuration();
         ReplicaId leader = configuration.leader();
-        if (state.withoutStore.contains(leader.node())
-                && configuration.epoch() == state.highestEpoch
+        if (configuration.epoch() == state.highestEpoch
                 && configuration.isInSync(state.self)
                 && !lacksPartner(configuration)
                 && !(state.isStopping() && reachesMemberWithStore(configuration))) {
-            state.effects.add(new Effect.TakeOver(
-                    TakeOverStep.SUSPECTED, state.highestEpoch, leader + " cannot use the configuration store"));
-            propose(known, configuration.inSync(), "take-over from " + leader + ", which has lost the store");
+            state.effects.add(
+                    new Effect.TakeOver(TakeOverStep.SUSPECTED, state.highestEpoch, leader + " has lost " + lost));
+            propose(known, configuration.inSync(), "take-over from " + leader + ", which has lost " + lost);
         }
     }
 
     private boolean reachesMemberWithStore(Configuration configuration) {
         return configuration.inSync().stream()
                 .anyMatch(member -> !member.equals(state.self)
+                        && !member.equals(configuration.leader())
                         && !state.withoutStore.contains(member.node())
                         && state.contact.reaches(member));
     }

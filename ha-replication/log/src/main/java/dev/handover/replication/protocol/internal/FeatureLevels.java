@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * 4  level 2, and the commands and snapshot items of shared state that level 3 cannot read. A group rises to it when
  *    a replica requests it
  * 5  level 4 with skipped entries
+ * 6  level 4, and a leader that writes through may keep the long store lease (L5), which earlier releases would not
+ *    await. A group rises to it when such a leader has a partner
+ * 7  level 6 with skipped entries
  * </pre>
  *
  * <p>Levels 4 and 5 are separate so that only a group with skipped entries reads their list. Any other group could find
@@ -37,8 +40,10 @@ public final class FeatureLevels {
     public static final int SKIPPED_ENTRIES = 3;
     /** Shared state has transactions, caches and limits with keys. A group rises to this level only on request. */
     public static final int SHARED_STATE = 4;
-    /** The highest level that this release can read: {@link #SHARED_STATE} with skipped entries. */
-    public static final int HIGHEST = 5;
+    /** A leader that writes through may keep the long store lease. A group rises to this level only for that. */
+    public static final int LONG_LEASE = 6;
+    /** The highest level that this release can read: {@link #LONG_LEASE} with skipped entries. */
+    public static final int HIGHEST = 7;
 
     private static final byte[] NOTHING = {};
 

@@ -147,11 +147,6 @@ final class LeaderRole {
         return quorum.isReconciled() && agent.proposal() == null && state.epochIsDurable();
     }
 
-    /** L5: returns whether this leader is reconciled, but does not get its barrier into the database. */
-    boolean isStuckAtBarrier() {
-        return mayAdmit() && quorum.awaitsTable() && state.now - epochSinceNanos >= state.options.failureTimeoutNanos();
-    }
-
     boolean isStalledByDatabase() {
         return quorum.isStalledByDatabase();
     }
@@ -406,6 +401,7 @@ final class LeaderRole {
         selection.applyLimit();
         tenure.tick(rests());
         shipping.tick();
+        state.readiness.reportToMembers(quorum.members());
         reads.tick();
         for (FollowerProgress follower : followers.values()) {
             if (paused) {
@@ -447,6 +443,8 @@ final class LeaderRole {
         return isServing()
                 && !state.leases.areInDemand() // R16: leases lapse during the rest
                 && tenure.mayRest()
+                && !configurationChanges.needsLevelForLease()
+                && !state.cannotStore
                 && !quorum.awaitsStore() // a tick reports the stall
                 && !another
                 && !state.disk.lacksRoom()

@@ -135,7 +135,9 @@ public sealed interface Message {
          */
         APPLYING,
         /** The replica is being stopped. */
-        STOPPING
+        STOPPING,
+        /** The replica gets nothing into the database's table. A leader that reports this asks to be replaced (L7). */
+        WITHOUT_TABLE
     }
 
     /**

@@ -213,7 +213,11 @@ final class PeerEvents {
                 following.rest(from, question, quiescence);
             }
         } else if (message instanceof Message.Readiness readiness) {
-            state.readiness.onReport(from, readiness);
+            if (readiness.state() == Message.ReadinessState.WITHOUT_TABLE && leadership == null) {
+                failover.leaderCannotStore(from);
+            } else {
+                state.readiness.onReport(from, readiness);
+            }
         } else if (message instanceof Message.Resting answer) {
             if (leadership != null) {
                 leadership.contacts().resting(from, answer);

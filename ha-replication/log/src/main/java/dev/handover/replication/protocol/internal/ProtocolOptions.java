@@ -15,7 +15,7 @@ import java.time.Duration;
  * @param drainTimeoutNanos how long an orderly stop waits for the other replicas; default 2 s
  * @param minInSync initial value for a new group; default 1
  * @param featureLevel highest entry format that is read, and that is written once all replicas can read it (R20);
- *     default {@link FeatureLevels#SHARED_STATE}
+ *     default {@link FeatureLevels#LONG_LEASE}
  * @param learner whether this replica only follows: it is never in sync, never counted for a commit, and never
  *     leads (R22); default false
  * @param maxAppendBytes maximum size of the entries in one message; default 1 MiB. A larger entry is sent alone
@@ -108,7 +108,7 @@ public record ProtocolOptions(
                 100_000_000L,
                 2_000_000_000L,
                 1,
-                FeatureLevels.SHARED_STATE,
+                FeatureLevels.LONG_LEASE,
                 false,
                 1 << 20,
                 8L << 20,

@@ -84,11 +84,6 @@ final class Quorum {
         return serving;
     }
 
-    /** L1: returns whether the database still lacks the barrier. */
-    boolean awaitsTable() {
-        return through.commitLimit() < barrierIndex;
-    }
-
     /** L1: returns whether commits wait for the table or for the store lease, but not for long yet. */
     boolean isStalledByDatabase() {
         return serving && through.hasSentRecently() && (through.commitLimit() < state.log.lastIndex() || awaitsStore());
@@ -127,7 +122,7 @@ final class Quorum {
                 && !isChanging
                 && state.epochIsDurable()
                 && !awaitsStore()
-                && !through.hasShortLease()
+                && !through.isMarked()
                 && !present.commitsWithoutOne()
                 && present.minInSync() <= 1; // with too few members, reads would wait for a commit that cannot come
     }

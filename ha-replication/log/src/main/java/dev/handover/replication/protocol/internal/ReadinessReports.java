@@ -4,6 +4,7 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.replication.protocol.internal.Message.ReadinessState;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -55,9 +56,24 @@ final class ReadinessReports {
     }
 
     private ReadinessState own() {
-        return hasAnnouncedStop
-                ? ReadinessState.STOPPING
-                : state.applier.isBehind() ? ReadinessState.APPLYING : ReadinessState.READY;
+        if (hasAnnouncedStop) {
+            return ReadinessState.STOPPING;
+        } else if (state.tableIsAway && WriteThroughIds.always(state.self)) {
+            return ReadinessState.WITHOUT_TABLE; // L7: without its barrier in the table, it would answer no read
+        }
+        return state.applier.isBehind() ? ReadinessState.APPLYING : ReadinessState.READY;
+    }
+
+    /** L7: asks the other members to take over, with each heartbeat, while this leader cannot store. */
+    void reportToMembers(Set<ReplicaId> members) {
+        if (state.cannotStore && state.now - toldNanos >= state.options.heartbeatNanos()) {
+            toldNanos = state.now;
+            for (ReplicaId member : members) {
+                state.send(
+                        member.node(),
+                        new Message.Readiness(ReadinessState.WITHOUT_TABLE, state.applier.appliedIndex()));
+            }
+        }
     }
 
     /**
@@ -109,6 +125,13 @@ final class ReadinessReports {
     boolean hasAnnouncedStop(ReplicaId id) {
         Said last = said.get(id);
         return last != null && last.state == ReadinessState.STOPPING && last.epoch == state.highestEpoch;
+    }
+
+    /** Returns whether the last report of a replica on this node was that of a stop. */
+    boolean isStopping(NodeId node) {
+        return said.entrySet().stream()
+                .anyMatch(
+                        last -> last.getKey().node().equals(node) && last.getValue().state == ReadinessState.STOPPING);
     }
 
     private ReadinessState said(ReplicaId id) {

@@ -136,12 +136,14 @@ public final class ReplicaProtocol {
             } else {
                 following.requestLevel();
             }
-        } else if (hint instanceof Event.OlderNodes older) {
-            state.olderNodesRun = older.run();
+        } else if (hint instanceof Event.AnnouncedLevel announced) {
+            state.announcedLevel = announced.level();
         } else if (hint instanceof Event.OtherSiteOlder site) {
             state.otherSiteIsOlder = site.older();
         } else if (hint instanceof Event.TableAway table) {
             state.tableIsAway = table.away();
+        } else if (hint instanceof Event.CannotStore table) {
+            state.cannotStore = table.cannot();
         } else if (hint instanceof Event.Placement placement) {
             state.limit.announced(placement.nodes());
             state.limit.shun(placement.shunned());
@@ -241,6 +243,10 @@ public final class ReplicaProtocol {
             state.withoutStore = members.nodes();
             if (roles.leading() == null) {
                 failover.replaceLeaderWithoutStore();
+            }
+        } else if (event instanceof Event.CanStore answer) {
+            if (roles.leading() == null && answer.epoch() == state.highestEpoch) {
+                failover.replaceHeardLeader("the archive's table");
             }
         } else if (event instanceof Event.OfDisposable disposable) {
             restart.handle(disposable);

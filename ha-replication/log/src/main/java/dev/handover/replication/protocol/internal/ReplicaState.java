@@ -72,13 +72,15 @@ final class ReplicaState {
 
     /** R20: the feature level must not rise while this is set. */
     boolean featureLevelHeld;
-    /** R20: a node that has announced a replica cannot read {@link FeatureLevels#SHARED_STATE}. */
-    boolean olderNodesRun;
+    /** R20: the highest level that all nodes can read which have announced a replica. */
+    int announcedLevel = FeatureLevels.HIGHEST;
     /** R20, W4: a node of the other site cannot read that level, or has not been heard yet. */
     boolean otherSiteIsOlder;
 
     /** L6: whether a leader could not write through. */
     boolean tableIsAway;
+    /** L7: this leader gets nothing into the archive's table. */
+    boolean cannotStore;
 
     /** R12: disk and configuration were compared. Nothing is answered before. */
     boolean started;
@@ -192,13 +194,8 @@ final class ReplicaState {
         return connected.contains(id.node()) && (present == null || present.equals(id));
     }
 
-    /** E2: returns whether the proposals of this replica record the lease. Those of L5 record something else. */
-    boolean recordsLease() {
-        return isElection && !WriteThroughIds.always(self);
-    }
-
     private UUID nonceAfter(Configuration base, ReplicaId leader) {
-        return recordsLease() && ElectionIds.isLeasedAfter(base, leader, self) && !WriteThroughIds.always(base.leader())
+        return isElection && ElectionIds.isLeasedAfter(base, leader, self)
                 ? ElectionIds.tagged(ids.get()) // E2: no leader can serve without a lease
                 : WriteThroughIds.nonceAfter(base, base.epoch() + 1, ids.get()); // L5: counts epochs of write-through
     }

@@ -117,7 +117,7 @@ final class Startup {
                         List.of(state.self),
                         state.options.minInSync(),
                         Math.min(state.options.featureLevel(), FeatureLevels.NEWEST),
-                        state.recordsLease() ? ElectionIds.tagged(state.ids.get()) : state.ids.get(),
+                        state.isElection ? ElectionIds.tagged(state.ids.get()) : state.ids.get(),
                         "new group",
                         state.options.leases().periodNanos(),
                         List.of(),

@@ -194,7 +194,7 @@ final class Transfer {
                             + "; this leader goes on as before");
             return;
         }
-        if (!leading.mayTransfer() && !leading.isStuckAtBarrier()) { // R6: one change at a time
+        if (!leading.mayTransfer()) { // R6: one change at a time
             return;
         }
         FollowerProgress best = null;

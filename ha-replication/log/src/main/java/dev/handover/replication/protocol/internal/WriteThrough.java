@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * Lets commits wait until the database has their entries, so that they survive the loss of all instances (L1 to L3). A
- * disposable leader does this while it is the only member, or always if it is configured so (L5). It first has a
+ * disposable leader does this by default (L5), and otherwise while it is the only member. It first has a
  * <i>mark</i> stored, by which a successor can tell that it has found all acknowledged entries.
  *
  * <p>One batch is under way at a time, so all entries that are appended meanwhile share the next one. The comment of
@@ -22,6 +22,7 @@ final class WriteThrough {
     /** The epoch in which this leader writes through; 0 if it does not. */
     private long epoch;
 
+    private boolean hasShortLease;
     private long sentIndex;
     private long sentNanos;
     private long storedIndex;
@@ -40,6 +41,7 @@ final class WriteThrough {
             epoch = 0;
         } else if (epoch != stored.epoch()) {
             epoch = stored.epoch();
+            hasShortLease = WriteThroughIds.hasShortLease(stored); // L4: before the mark, which a successor trusts
             storedIndex = Math.max(state.commitIndex, state.log.forgottenIndex()); // the archive gets the earlier ones
             sentIndex = storedIndex;
             // L2: the mark is stored before the first batch
@@ -49,13 +51,18 @@ final class WriteThrough {
         send();
     }
 
-    /** Returns whether the short store lease applies (L1). */
-    boolean hasShortLease() {
+    /** Returns whether this leader has asked for a mark in its epoch (L2). */
+    boolean isMarked() {
         return epoch != 0;
     }
 
+    /** Returns whether the short store lease applies (L1). */
+    boolean hasShortLease() {
+        return isMarked() && hasShortLease;
+    }
+
     private boolean isOn() {
-        return hasShortLease() && state.durability == Durability.WRITE_THROUGH;
+        return isMarked() && state.durability == Durability.WRITE_THROUGH;
     }
 
     /** Sends the next batch, unless one is under way. */

@@ -10,21 +10,24 @@ import java.util.UUID;
  * preview-4/stored-database.zip.
  *
  * <pre>
- * log id   u32 random, u32 TAG, u64 random   this replica writes through whenever it leads
+ * log id   u32 lease,  u32 TAG, u64 random   this replica writes through whenever it leads
  * nonce    u32 count,  u32 TAG, u64 random   the leaders of this many epochs before this one did
  * </pre>
+ *
+ * <p>The lease is {@code LONG_LEASE} for a replica that wants the long store lease, and otherwise any number.
  */
 public final class WriteThroughIds {
     /** Gives an id the version 8. Random ones have the version 4. */
     private static final int TAG = 0x7774_8001;
 
+    private static final int LONG_LEASE = 0x6c6f_6e67;
     private static final long MAX_EPOCHS = 0xffff_ffffL;
 
     private WriteThroughIds() {}
 
     /** Returns the log id of a replica that always writes through. */
-    public static UUID logId(UUID random) {
-        return tagged(random.getMostSignificantBits() >>> Integer.SIZE, random);
+    public static UUID logId(UUID random, boolean wantsLongLease) {
+        return tagged(wantsLongLease ? LONG_LEASE : 0, random);
     }
 
     /** Returns whether the replica writes through whenever it leads. */
@@ -35,6 +38,17 @@ public final class WriteThroughIds {
     /** Returns whether the leader writes through in this configuration, provided that its archive is the table. */
     public static boolean appliesTo(Configuration configuration) {
         return configuration.inSync().size() == 1 || always(configuration.leader());
+    }
+
+    static boolean wantsLongLease(ReplicaId replica) {
+        return always(replica) && replica.logId().getMostSignificantBits() >>> Integer.SIZE == LONG_LEASE;
+    }
+
+    /** Returns whether a leader that knows this configuration, and sets marks, has the short store lease. */
+    public static boolean hasShortLease(Configuration configuration) {
+        boolean keepsLong =
+                wantsLongLease(configuration.leader()) && configuration.featureLevel() >= FeatureLevels.LONG_LEASE;
+        return configuration.inSync().size() == 1 || always(configuration.leader()) && !keepsLong;
     }
 
     /** Returns the nonce of the configuration that directly follows this one. */

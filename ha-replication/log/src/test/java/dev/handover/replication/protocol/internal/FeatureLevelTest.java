@@ -163,9 +163,9 @@ class FeatureLevelTest {
     @Test
     void shouldNotRiseToLevelFourWhileAnOlderNodeRunsOnEitherSite() {
         CoreBench bench = leaderOfTwo(2);
-        bench.core.step(new Event.OlderNodes(true));
+        bench.core.step(new Event.AnnouncedLevel(3));
         bench.receive(B, new Message.Supports(2, 4));
-        bench.core.step(new Event.OlderNodes(false));
+        bench.core.step(new Event.AnnouncedLevel(5));
         bench.core.step(new Event.OtherSiteOlder(true));
         bench.receive(B, new Message.Supports(2, 4));
         assertThat(bench.all(Effect.CompareAndSet.class)).isEmpty();

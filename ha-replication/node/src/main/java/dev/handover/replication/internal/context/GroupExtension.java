@@ -54,7 +54,7 @@ public interface GroupExtension {
     default void led(LogEntry barrier, long appliedIndex) {}
 
     /** Executes an effect of a leader that writes through. On the event loop. */
-    default void execute(Effect.OfLoneLeader effect) {}
+    default void execute(Effect.OfTable effect) {}
 
     /** Called when the replica has stopped, before its log is closed. */
     default void leaves() {}

@@ -4,7 +4,6 @@ import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Registration;
-import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.internal.database.WriteThroughRows;
 import dev.handover.archive.internal.upload.UploadProgress;
 import dev.handover.coordination.VersionedConfiguration;
@@ -18,9 +17,7 @@ import dev.handover.replication.internal.extensions.ArchiveExtension;
 import dev.handover.replication.internal.node.NodeExtension;
 import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.internal.replica.Replica;
-import dev.handover.replication.internal.settings.Persistence;
 import dev.handover.replication.internal.writethrough.RowWriter;
-import dev.handover.replication.internal.writethrough.SharedHostWarning;
 import dev.handover.replication.protocol.internal.Effect;
 import dev.handover.replication.protocol.internal.Event;
 import dev.handover.replication.protocol.internal.LogEntry;
@@ -62,7 +59,6 @@ public final class DisposableExtension implements NodeExtension {
     private static final Logger LOG = Loggers.of("dev.handover.replication");
 
     private static final long CHECK_MILLIS = 250;
-    private static final long HOST_CHECK_SECONDS = 5;
     private static final int WORKERS = 4;
     private static final long WORKERS_END_SECONDS = 2;
 
@@ -106,13 +102,6 @@ public final class DisposableExtension implements NodeExtension {
 
     @Override
     public void start() {
-        if (home != null && node.options().topology().keepsState()) {
-            SharedHostWarning sharedHost = new SharedHostWarning();
-            registrations.add(environment
-                    .timers()
-                    .every(HOST_CHECK_SECONDS, TimeUnit.SECONDS, () -> sharedHost.check(node.replicas())));
-            warnIfTableIsReplaced();
-        }
         registrations.add(registers.watchRollbacks(description -> rolledBack()));
         node.events().subscribe(event -> {
             OfGroup group = event instanceof HaEvent.ConfigurationChanged ? groups.get(event.group()) : null;
@@ -131,21 +120,6 @@ public final class DisposableExtension implements NodeExtension {
         }
         parts.report(isCutOff);
         waits.advance();
-    }
-
-    private void warnIfTableIsReplaced() {
-        Persistence persistence = node.options().persistence();
-        ArchiveSettings outside = persistence.outside();
-        if (outside != null && persistence.table() == null) {
-            LOG.warn(
-                    "[{}] the archive {} replaces the database's table, so no write waits for a copy outside the"
-                            + " instances. Even if the only instance is killed, acknowledged writes can be lost, and"
-                            + " the next one waits for the store lease. This is deprecated, and a restore needs the"
-                            + " table. Keep both with archiveBesideTable"
-                            + " (handover.archive.beside-table=true); see docs/operations/losses.md",
-                    node.self(),
-                    outside.store().location());
-        }
     }
 
     private void rolledBack() {
@@ -211,12 +185,8 @@ public final class DisposableExtension implements NodeExtension {
 
     private OfGroup withState(Replica replica, GroupRegister register) {
         RestartAttempt attempt = new RestartAttempt(replica, node.configurationStore(), register);
-        WriteThroughRows rows = attempt.loneRows();
-        return new WithState(
-                replica,
-                register,
-                attempt,
-                rows == null || archive == null ? null : new RowWriter(replica, rows, archive));
+        ArchiveExtension table = Objects.requireNonNull(archive, "archive");
+        return new WithState(replica, register, attempt, new RowWriter(replica, attempt.rows(), table), table);
     }
 
     private OfGroup election(Replica replica, GroupRegister register) {
@@ -244,11 +214,7 @@ public final class DisposableExtension implements NodeExtension {
             }
         }
         others.forEach(group -> group.closing.closeIfLast(deadline));
-        for (WithState group : others) {
-            if (group.lastUpload != null) {
-                group.lastUpload.finish(deadline);
-            }
-        }
+        others.forEach(group -> group.lastUpload.finish(deadline));
         awaitClosed(CompletableFuture.allOf(elections.toArray(CompletableFuture[]::new)), deadline);
         others.forEach(group -> group.closing.awaitStartUpload(deadline));
     }
@@ -374,7 +340,7 @@ public final class DisposableExtension implements NodeExtension {
         }
 
         @Override
-        public void execute(Effect.OfLoneLeader effect) {
+        public void execute(Effect.OfTable effect) {
             Objects.requireNonNull(writer, "writer").execute(effect);
         }
 
@@ -446,7 +412,7 @@ public final class DisposableExtension implements NodeExtension {
         }
 
         @Override
-        public void execute(Effect.OfLoneLeader effect) {
+        public void execute(Effect.OfTable effect) {
             if (writer == null && effect instanceof Effect.LeadsAlone alone) {
                 attempt.mark(alone.configuration());
             } else {
@@ -469,29 +435,35 @@ public final class DisposableExtension implements NodeExtension {
     }
 
     private final class WithState extends OfGroup {
-
         private final RestartAttempt attempt;
+        private final RowWriter rows;
         private final GroupClosing closing;
+        private final LossBound bound;
+        private final UploadAfterFault lastUpload;
+        private final WriteWindow window;
+        private final UploadProgress progress;
 
-        // Null without an archive.
-        private final @Nullable LossBound bound;
-        private final @Nullable UploadAfterFault lastUpload;
+        // What the core was told last. Guarded by this.
+        private boolean isTableAway;
+        private boolean cannotStore;
 
-        /** Null unless the archive is in the database. */
-        private final @Nullable WriteWindow window;
-
-        private final @Nullable UploadProgress progress;
-        private boolean isTableAway; // guarded by this
-
-        WithState(Replica replica, GroupRegister register, RestartAttempt attempt, @Nullable RowWriter writer) {
-            super(replica, register, attempt, writer);
+        WithState(
+                Replica replica,
+                GroupRegister register,
+                RestartAttempt attempt,
+                RowWriter rows,
+                ArchiveExtension table) {
+            super(replica, register, attempt, rows);
             this.attempt = attempt;
-            closing = new GroupClosing(replica, registers, attempt, archive, writer);
-            bound = archive == null ? null : new LossBound(replica, archive);
-            lastUpload = archive == null ? null : new UploadAfterFault(replica, register, archive, workers);
-            ArchiveSettings table = node.options().persistence().table();
-            progress = archive == null ? null : archive.progress(replica.group());
-            window = progress != null && table != null ? new WriteWindow(replica, progress, table) : null;
+            this.rows = rows;
+            closing = new GroupClosing(replica, registers, attempt, table, rows);
+            bound = new LossBound(replica, table);
+            lastUpload = new UploadAfterFault(replica, register, table, workers);
+            progress = table.progress(replica.group());
+            window = new WriteWindow(
+                    replica,
+                    progress,
+                    Objects.requireNonNull(node.options().persistence().table(), "table"));
         }
 
         @Override
@@ -504,68 +476,59 @@ public final class DisposableExtension implements NodeExtension {
 
         @Override
         void afterLease(@Nullable State now) {
-            if (lastUpload != null) {
-                lastUpload.read(now);
-            }
+            lastUpload.read(now);
         }
 
         @Override
         void advanceLeaseAndRestart() {
             super.advanceLeaseAndRestart();
-            if (lastUpload != null) {
-                lastUpload.advance();
+            lastUpload.advance();
+            reportTable();
+        }
+
+        private synchronized void reportTable() {
+            if (progress.isStoreAway() != isTableAway) {
+                isTableAway = !isTableAway;
+                replica.post(new Event.TableAway(isTableAway));
             }
-            synchronized (this) {
-                if (progress != null && progress.isStoreAway() != isTableAway) {
-                    isTableAway = !isTableAway;
-                    replica.post(new Event.TableAway(isTableAway));
-                }
+            long nanos = environment.nanoTime();
+            if ((rows.cannotStore(nanos) || bound.givesWay(nanos)) != cannotStore) {
+                cannotStore = !cannotStore;
+                replica.post(new Event.CannotStore(cannotStore));
             }
         }
 
         /** L2: a mark is of no use until the archive has the entries before it. */
         @Override
-        public void execute(Effect.OfLoneLeader effect) {
+        public void execute(Effect.OfTable effect) {
             super.execute(effect);
-            if (progress != null && effect instanceof Effect.LeadsAlone alone) {
+            if (effect instanceof Effect.LeadsAlone alone) {
                 progress.urge(alone.configuration().lineage(), alone.index());
             }
         }
 
         @Override
         public void committed(List<LogEntry> entries) {
-            if (bound != null) {
-                bound.committed(entries);
-            }
-            if (window != null) {
-                window.committed(entries);
-            }
+            bound.committed(entries);
+            window.committed(entries);
         }
 
         @Override
         public Intake intake(long nowNanos) {
-            if (writer != null && writer.isStuck(nowNanos)) {
-                if (bound != null) {
-                    bound.giveWayIfUnconnected(nowNanos, writer.unconnectedNanos(nowNanos));
-                }
-                return Intake.CLOSED;
-            }
-            Intake intake = bound == null ? Intake.OPEN : bound.intake(nowNanos);
-            return window == null || intake != Intake.OPEN ? intake : window.intake(nowNanos);
+            Intake intake = rows.isStuck(nowNanos) ? Intake.CLOSED : bound.intake(nowNanos);
+            return intake != Intake.OPEN ? intake : window.intake(nowNanos);
         }
 
         @Override
         public long roomBytes() {
-            return window == null ? Long.MAX_VALUE : window.roomBytes();
+            return window.roomBytes();
         }
 
         @Override
         public String backlog() {
-            String reason = writer == null ? "" : writer.backlog();
-            if (reason.isEmpty() && bound != null) {
-                reason = bound.backlog();
-            }
-            return reason.isEmpty() && window != null ? window.backlog() : reason;
+            String reason = rows.backlog();
+            reason = reason.isEmpty() ? bound.backlog() : reason;
+            return reason.isEmpty() ? window.backlog() : reason;
         }
 
         /** A replica that has stopped itself would do so again, so the next one begins without its log. */

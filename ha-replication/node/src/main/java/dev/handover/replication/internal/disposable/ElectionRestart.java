@@ -107,11 +107,11 @@ final class ElectionRestart implements Restarter {
     }
 
     @Override
-    public boolean mayBeMarked(State seen) {
+    public boolean mayHaveShortLease(State seen) {
         Configuration stored = seen.configuration();
         return setsMark()
                 && stored != null
-                && WriteThroughIds.appliesTo(stored)
+                && WriteThroughIds.hasShortLease(stored)
                 && !seen.group().isClosed()
                 && !seen.group().isFrozen();
     }

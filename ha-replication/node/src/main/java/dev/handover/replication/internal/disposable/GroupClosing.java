@@ -39,23 +39,23 @@ final class GroupClosing {
     private final Environment environment;
     private final PolledRegisters registers;
     private final RestartAttempt attempt;
-    private final @Nullable ArchiveExtension archive;
-    private final @Nullable UploadProgress progress;
-    private final @Nullable RowWriter writer;
+    private final ArchiveExtension archive;
+    private final UploadProgress progress;
+    private final RowWriter writer;
     private @Nullable CompletableFuture<?> startUpload;
 
     GroupClosing(
             Replica replica,
             PolledRegisters registers,
             RestartAttempt attempt,
-            @Nullable ArchiveExtension archive,
-            @Nullable RowWriter writer) {
+            ArchiveExtension archive,
+            RowWriter writer) {
         this.writer = writer;
         this.replica = replica;
         this.registers = registers;
         this.attempt = attempt;
         this.archive = archive;
-        progress = archive == null ? null : archive.progress(replica.group());
+        progress = archive.progress(replica.group());
         environment = replica.environment();
     }
 
@@ -87,7 +87,7 @@ final class GroupClosing {
             }
             if (archived && committed == index) {
                 mark(last, index, deadline);
-            } else if (writer != null && writer.hasStored(last, index) || restorableTo(last) >= index) {
+            } else if (writer.hasStored(last, index) || restorableTo(last) >= index) {
                 LOG.info("{} has not closed the group, but the database has all changes", replica.label());
             } else {
                 reportLoss(last, index, "unless another instance still runs, ");
@@ -102,9 +102,6 @@ final class GroupClosing {
     /** Returns whether the archive has the entries up to this one. Continues for as long as uploads advance. */
     private boolean completeArchive(Configuration last, long index, ClosingDeadline deadline)
             throws InterruptedException {
-        if (archive == null || progress == null) {
-            return false;
-        }
         boolean isComplete;
         do {
             // The uploads that are under way go first, because a second one would only take half of their bandwidth.
@@ -122,7 +119,7 @@ final class GroupClosing {
      * waits for the upload. It does not wait long, because a kill would leave the group open.
      */
     private void beginStartUpload(ClosingDeadline deadline) throws InterruptedException {
-        CompletableFuture<?> upload = archive == null ? null : archive.completeStart(replica.group());
+        CompletableFuture<?> upload = archive.completeStart(replica.group());
         startUpload = upload;
         while (upload != null && !upload.isDone() && deadline.ageNanos() < START_UPLOAD_NANOS) {
             environment.sleep(CHECK_NANOS);
@@ -132,7 +129,7 @@ final class GroupClosing {
     /** Waits for the rest of that upload, for as long as it advances. Call it after all groups are closed. */
     void awaitStartUpload(ClosingDeadline deadline) {
         CompletableFuture<?> upload = startUpload;
-        if (upload == null || progress == null) {
+        if (upload == null) {
             return;
         }
         try {
@@ -159,13 +156,11 @@ final class GroupClosing {
     }
 
     private long restorableTo(Configuration last) {
-        return progress == null ? 0 : progress.recoverableTo(last.lineage());
+        return progress.recoverableTo(last.lineage());
     }
 
     private String archiveProblem() {
-        return archive == null
-                ? ""
-                : archive.status(replica.group()).map(ArchiveStatus::problem).orElse("");
+        return archive.status(replica.group()).map(ArchiveStatus::problem).orElse("");
     }
 
     private void reportLoss(Configuration last, long index, String condition) {
@@ -175,7 +170,7 @@ final class GroupClosing {
                 "{} stops with acknowledged changes that the archive {} lacks: {}{} lost. Cause: {}. The next instance"
                         + " waits for the store lease, and continues with what is archived",
                 replica.label(),
-                archive == null ? "" : archive.location(),
+                archive.location(),
                 condition,
                 archived == 0 ? "the whole state can be" : "the entries " + (archived + 1) + " to " + index + " are",
                 problem.isEmpty() ? "the upload was not completed in time" : problem);

@@ -9,6 +9,7 @@ import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.disposable.NoticeWaits.Wait;
 import dev.handover.replication.internal.disposable.Restarter.Begins;
 import dev.handover.replication.internal.replica.Replica;
+import dev.handover.replication.internal.settings.Guarantees;
 import dev.handover.replication.internal.settings.Topology;
 import dev.handover.replication.internal.store.StoreContact;
 import dev.handover.replication.internal.values.Standing;
@@ -37,7 +38,7 @@ import org.slf4j.event.Level;
  * the notice for longer than that lease, none can still serve, and a {@link Restarter} makes this replica the leader
  * (D4). Of several waiting replicas, the one with the most recent copy goes first.
  *
- * <p>The wait is short if the last leader stored each entry in the database, because its lease was short (L4). There is
+ * <p>The wait is short if the last leader had the short lease, as one that is alone has (L4). There is
  * no wait if it stopped in order and closed the group (D5). Begin with {@link #advanceRestart}. Any thread.
  */
 final class GroupRestart {
@@ -82,8 +83,8 @@ final class GroupRestart {
     private boolean isCheckPlanned;
     private boolean isAttempting;
     private boolean hasLoadedArchive;
-    /** The last attempt has found no mark, or not all entries. */
-    private boolean isUnmarked;
+    /** The latest kind of attempt that has found no mark, or not all entries. */
+    private Begins tried = Begins.NOT_YET;
 
     private boolean hasLoggedWait;
     private String problem = "";
@@ -114,16 +115,16 @@ final class GroupRestart {
         state = now;
         noticeWait = waits.read(replica.group(), now);
         long nanos = environment.nanoTime();
-        boolean isOver = now != null && presentWait().leftNanos(waitNanos(now), nanos) <= 0;
+        boolean isOver = now != null && presentWait().leftNanos(waitNanos(now, steadyKind(now)), nanos) <= 0;
         contact.answered(nanos, isOver && presentWait().hasNotice());
         if (now != null && (before == null || !now.isSameWait(before))) {
             hasLoadedArchive = false;
-            isUnmarked = false;
+            tried = Begins.NOT_YET;
             problem = "";
             if (before != null && before.group().notice() != null && now.group().notice() == null) {
                 // A member lives, and needs reads without a notice for its lease.
                 nextNoticeNanos = environment.nanoTime()
-                        + (attempt.mayBeMarked(now)
+                        + (attempt.mayHaveShortLease(now)
                                 ? replica.guarantees().durability().loneLeaseNanos()
                                 : now.group().leaseNanos() / 3);
                 hasLoggedWait = false;
@@ -145,7 +146,7 @@ final class GroupRestart {
         }
         if (now != null
                 && !isLed
-                && attempt.mayBeMarked(now)
+                && attempt.mayHaveShortLease(now)
                 && replica.endReason() == null
                 && !isCheckPlanned
                 && replica.guarantees().hasState()) {
@@ -217,11 +218,12 @@ final class GroupRestart {
     }
 
     private boolean isNoticeDue(State now, Configuration known, long nanos) {
-        if (nanos - nextNoticeNanos < 0 || nanos - leaderSeenNanos < LEADERLESS_NANOS && !attempt.mayBeMarked(now)) {
+        if (nanos - nextNoticeNanos < 0
+                || nanos - leaderSeenNanos < LEADERLESS_NANOS && !attempt.mayHaveShortLease(now)) {
             return false;
         }
         // A sleeping process stays connected. If it is the only member, there is no failover to wait for.
-        boolean isAlone = attempt.mayBeMarked(now) && known.inSync().size() == 1;
+        boolean isAlone = attempt.mayHaveShortLease(now) && known.inSync().size() == 1;
         return nanos - leaderSeenNanos >= (isAlone ? LEADERLESS_NANOS : LEADERLESS_CONNECTED_NANOS)
                 || known.inSync().stream().noneMatch(this::isConnected);
     }
@@ -256,7 +258,7 @@ final class GroupRestart {
             register.offer(RestartRules.claim(own, announced));
         }
         long waited = nanos - presentWait().learnedNanos;
-        boolean isLone = attempt.mayBeMarked(now);
+        boolean isLone = attempt.mayHaveShortLease(now);
         boolean lasts = waited >= (isLone ? LONE_LASTING_NANOS : LASTING_NANOS);
         if (!hasLoggedWait && lasts) {
             hasLoggedWait = true;
@@ -273,11 +275,17 @@ final class GroupRestart {
         long turnNanos = defers && !hasState ? 2 * CLAIM_NANOS : isFirst ? 0 : CLAIM_NANOS;
         long loneTurnNanos = defers ? CLAIM_NANOS : isFirst ? 0 : LONE_CLAIM_NANOS;
         // D4: every store lease of the old history has ended. D13: its members have had the time to object
-        if (presentWait().leftNanos(waitNanos(now), nanos) + turnNanos <= 0 && contact.isSteady(nanos)) {
+        if (presentWait().leftNanos(waitNanos(now, Begins.ALWAYS), nanos) + turnNanos <= 0 && contact.isSteady(nanos)) {
             startAttempt(now, Begins.ALWAYS, nanos);
-        } else if (isLone && presentWait().leftNanos(loneWaitNanos(now), nanos) + loneTurnNanos <= 0) {
+        } else if (attempt.isWrittenThrough(now)
+                && presentWait().leftNanos(waitNanos(now, Begins.IF_COMPLETE), nanos) + loneTurnNanos <= 0
+                && contact.isSteady(nanos)) {
+            // L5: the long lease has ended
+            startAttempt(now, Begins.IF_COMPLETE, nanos);
+        } else if (isLone
+                && presentWait().leftNanos(waitNanos(now, Begins.IF_SHORT_LEASE), nanos) + loneTurnNanos <= 0) {
             // L4: the short lease has ended
-            startAttempt(now, Begins.IF_MARKED, nanos);
+            startAttempt(now, Begins.IF_SHORT_LEASE, nanos);
         } else if (isFirst && !hasLoadedArchive && lasts) {
             startAttempt(now, Begins.NOT_YET, nanos);
         }
@@ -287,17 +295,20 @@ final class GroupRestart {
         return Objects.requireNonNull(noticeWait, "noticeWait");
     }
 
-    private long loneWaitNanos(State now) {
-        return replica.guarantees().shortWaitNanos(readLeaseNanos(now));
+    /** Returns the kind of attempt that is expected to succeed after the store lease. */
+    private Begins steadyKind(State now) {
+        return attempt.isWrittenThrough(now) && tried != Begins.IF_COMPLETE ? Begins.IF_COMPLETE : Begins.ALWAYS;
     }
 
-    private long waitNanos(State now) {
-        return replica.guarantees().longWaitNanos(now.group().leaseNanos(), readLeaseNanos(now));
-    }
-
-    private static long readLeaseNanos(State now) {
+    private long waitNanos(State now, Begins begins) {
         Configuration stored = now.configuration();
-        return stored == null ? 0 : stored.leaseNanos();
+        long readLeaseNanos = stored == null ? 0 : stored.leaseNanos();
+        Guarantees guarantees = replica.guarantees();
+        return switch (begins) {
+            case IF_SHORT_LEASE -> guarantees.shortWaitNanos(readLeaseNanos);
+            case IF_COMPLETE -> guarantees.completeWaitNanos(now.group().leaseNanos(), readLeaseNanos);
+            case NOT_YET, ALWAYS -> guarantees.longWaitNanos(now.group().leaseNanos(), readLeaseNanos);
+        };
     }
 
     /** Has the replica take what the archive has, and then begin if that is due. */
@@ -310,7 +321,7 @@ final class GroupRestart {
             attempt.start(seen, begins, leaderlessSince, () -> isWanted(seen), worker)
                     .whenCompleteAsync(
                             (wasMarked, failure) ->
-                                    attemptEnded(seen, failure != null || wasMarked, problemOf(failure)),
+                                    attemptEnded(seen, begins, failure != null || wasMarked, problemOf(failure)),
                             environment.timers());
         } catch (RejectedExecutionException e) {
             LOG.debug("{} does not restart the group, because the node is being closed", replica.label(), e);
@@ -330,13 +341,13 @@ final class GroupRestart {
         return state != null && state.isSameWait(seen) && replica.endReason() == null;
     }
 
-    private synchronized void attemptEnded(State seen, boolean wasMarked, String failure) {
+    private synchronized void attemptEnded(State seen, Begins begins, boolean wasMarked, String failure) {
         isAttempting = false;
         if (!isWanted(seen)) {
             return;
         }
         hasLoadedArchive = failure.isEmpty();
-        isUnmarked |= !wasMarked;
+        tried = wasMarked || tried == Begins.IF_COMPLETE ? tried : begins;
         nextAttemptNanos = environment.nanoTime() + (hasLoadedArchive && wasMarked ? LEADERLESS_NANOS : RETRY_NANOS);
         if (!failure.isEmpty() && !failure.equals(problem)) {
             LOG.error(
@@ -363,22 +374,25 @@ final class GroupRestart {
         } else if (now == null || now.group().notice() == null) {
             return "";
         }
-        if (attempt.mayBeMarked(now) && !isUnmarked && !RestartAttempt.isRestored(now)) {
-            long left = Math.max(0, presentWait().leftNanos(loneWaitNanos(now), environment.nanoTime()));
+        boolean isShort = attempt.mayHaveShortLease(now) && tried == Begins.NOT_YET && !RestartAttempt.isRestored(now);
+        Begins begins =
+                isShort ? Begins.IF_SHORT_LEASE : RestartAttempt.isRestored(now) ? Begins.ALWAYS : steadyKind(now);
+        long left = Math.max(0, presentWait().leftNanos(waitNanos(now, begins), environment.nanoTime()));
+        if (isShort) {
             Configuration stored = now.configuration();
             boolean hasPartners = stored != null && stored.inSync().size() > 1;
             return (hasPartners ? "No in-sync replica answers" : "The only in-sync replica does not answer")
                     + ". The group continues by itself" + from("the database") + " in about "
                     + (TimeUnit.NANOSECONDS.toSeconds(left) + 1) + " s";
         }
-        long left = Math.max(0, presentWait().leftNanos(waitNanos(now), environment.nanoTime()));
         return (now.group().isFrozen()
                         ? (replica.guarantees().hasState() ? "The database" : "The configuration store")
                                 + " has lost changes of the group's configuration"
                         : RestartAttempt.isRestored(now)
                                 ? "ha-admin has restored the group from its archive"
                                 : "No in-sync replica answers; all were killed, or are cut off")
-                + ". The group continues by itself" + from("its most recent copy") + " in about "
+                + ". The group continues by itself"
+                + from(begins == Begins.ALWAYS ? "its most recent copy" : "the database") + " in about "
                 + (TimeUnit.NANOSECONDS.toSeconds(left) + 1) + " s, when no earlier leader can still serve";
     }
 }

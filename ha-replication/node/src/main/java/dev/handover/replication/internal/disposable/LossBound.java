@@ -1,12 +1,9 @@
 package dev.handover.replication.internal.disposable;
 
-import dev.handover.Configuration;
 import dev.handover.Role;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStatus;
 import dev.handover.archive.internal.upload.UploadProgress;
-import dev.handover.internal.ChangeKind;
-import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.context.GroupExtension.Intake;
 import dev.handover.replication.internal.extensions.ArchiveExtension;
 import dev.handover.replication.internal.replica.Replica;
@@ -19,7 +16,6 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Bounds what a group loses if all its members are killed (D6): a leader accepts commands only while the archive has
@@ -27,14 +23,13 @@ import org.slf4j.Logger;
  * to the event loop.
  */
 final class LossBound {
-    private static final Logger LOG = Loggers.of("dev.handover.replication");
     /** Time for noticing an uploader that has failed, and for the next one's work. A shorter lease does not count. */
     private static final long MIN_NANOS = TimeUnit.SECONDS.toNanos(14);
     /** Commits within this time share a {@link Slice}. The bound also leaves it for the last accepted commands. */
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** Time for opening a connection, or for noticing that the whole database is away. */
-    private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** For how long this leader asks the members to replace it. */
+    private static final long ASKING_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final int MAX_DOUBLINGS = 5;
 
@@ -61,15 +56,10 @@ final class LossBound {
     /** The archive must have the entries up to this one. */
     private long dueIndex;
 
-    /** The latest epoch with committed entries, and one of the first of these. */
-    private long epoch;
-
-    private long epochIndex;
-
     private Intake intake = Intake.OPEN;
     private long heldSinceNanos;
     private long askedNanos;
-    private long gaveWayNanos;
+    private volatile long gaveWayNanos;
     /** How often this replica has given way since the archive was last in time. */
     private int attempts;
 
@@ -92,12 +82,7 @@ final class LossBound {
         if (entries.get(0).index() > lastIndex + 1) { // the age of what a snapshot has is unknown
             dueIndex = entries.get(0).index() - 1;
         }
-        LogEntry newest = entries.get(entries.size() - 1);
-        lastIndex = newest.index();
-        if (newest.epoch() != epoch) {
-            epoch = newest.epoch();
-            epochIndex = lastIndex;
-        }
+        lastIndex = entries.get(entries.size() - 1).index();
         if (replica.news().reportedRole() == Role.LEARNER) { // and so is that of entries with which it catches up
             dueIndex = replica.driver().commitIndex();
         }
@@ -155,44 +140,24 @@ final class LossBound {
         if (nowNanos - askedNanos >= 0) {
             askedNanos = nowNanos + SLICE_NANOS;
             if (!problem().isEmpty()) {
-                giveWay(nowNanos, nowNanos - heldSinceNanos);
+                giveWay(nowNanos);
             }
         }
         return intake;
     }
 
-    /** L5: a leader that cannot write through commits nothing, so the bound never becomes due. */
-    void giveWayIfUnconnected(long nowNanos, long unconnectedNanos) {
-        if (unconnectedNanos >= RECONNECT_NANOS) {
-            giveWay(nowNanos, unconnectedNanos);
+    /** Another member may reach the archive. If none does, the leadership moves ever more seldom. */
+    private void giveWay(long nowNanos) {
+        if (nowNanos - gaveWayNanos >= boundNanos << Math.min(attempts, MAX_DOUBLINGS)
+                && replica.storeProblem() == null) {
+            gaveWayNanos = nowNanos;
+            attempts++;
         }
     }
 
-    /** Another member may reach the archive. If none does, the leadership moves ever more seldom. */
-    private void giveWay(long nowNanos, long waitedNanos) {
-        Configuration known = replica.standing().configuration();
-        boolean wasGivenInVain = known != null
-                && ChangeKind.of(known.reason()) == ChangeKind.TRANSFER_FOR_ARCHIVE
-                && (epoch < known.epoch() || restorableTo() < epochIndex);
-        long pauseNanos = boundNanos << Math.min(attempts, MAX_DOUBLINGS);
-        if (nowNanos - gaveWayNanos >= pauseNanos
-                && (!wasGivenInVain || waitedNanos >= pauseNanos)
-                && replica.storeProblem() == null
-                && !replica.standing().isLastCopy(replica.self())) {
-            gaveWayNanos = nowNanos;
-            attempts++;
-            replica.calls()
-                    .leadershipTransfers()
-                    .ask(null, ChangeKind.ARCHIVE_UNUSABLE)
-                    .whenComplete((result, failure) -> {
-                        if (failure != null) {
-                            LOG.debug(
-                                    "{} has not given way to a node that may reach the archive",
-                                    replica.label(),
-                                    failure);
-                        }
-                    });
-        }
+    /** L7: returns whether a member that can use the table should take over. Any thread. */
+    boolean givesWay(long nowNanos) {
+        return nowNanos - gaveWayNanos < ASKING_NANOS;
     }
 
     /** The archive's status reports a silent store later than the shortest bound ends. */

@@ -132,8 +132,7 @@ final class MinorityStepDown {
         NodeOptions options = replica.node().options();
         return replica.standing().role().leads()
                 && !now.group().isFrozen()
-                && (options.persistence().table() != null && options.hasStoreLease()
-                        || !options.topology().keepsState()); // otherwise, jobs stay with the state
+                && (options.hasStoreLease() || !options.topology().keepsState()); // otherwise, jobs stay with the state
     }
 
     private void end(long nanos) {

@@ -65,9 +65,11 @@ final class RestartAttempt implements Restarter {
     private final Environment environment;
     private final ConfigurationStore store;
     private final GroupRegister register;
-    private final @Nullable ArchiveSettings archive;
-    /** Null unless the archive is in the database. */
-    private final @Nullable WriteThroughRows loneRows;
+    private final ArchiveSettings table;
+    private final WriteThroughRows rows;
+
+    /** Null unless the last attempt has found a mark of the short lease. */
+    private volatile @Nullable ShortLease shortLease;
 
     /** The report of the last attempt that may have lost entries, until this replica leads a new history. */
     private volatile @Nullable Report report;
@@ -88,6 +90,9 @@ final class RestartAttempt implements Restarter {
      */
     private record Archived(@Nullable Prefix root, @Nullable Prefix inTable) {}
 
+    /** When a mark of the short lease was first found for this wait. */
+    private record ShortLease(State seen, long foundNanos) {}
+
     /** What an attempt would announce that leaves this lineage. */
     private record Report(UUID left, long index, Instant restoredTo, Instant since, String cause) {}
 
@@ -96,22 +101,24 @@ final class RestartAttempt implements Restarter {
         this.store = store;
         this.register = register;
         environment = replica.environment();
-        archive = replica.node().options().persistence().primary();
-        loneRows = archive != null && replica.guarantees().durability().setsMark()
-                ? new WriteThroughRows(archive, replica.group())
-                : null;
+        table = Objects.requireNonNull(replica.node().options().persistence().table(), "table");
+        rows = new WriteThroughRows(table, replica.group());
     }
 
-    @Nullable
-    WriteThroughRows loneRows() {
-        return loneRows;
+    WriteThroughRows rows() {
+        return rows;
     }
 
     @Override
-    public boolean mayBeMarked(State seen) {
+    public boolean mayHaveShortLease(State seen) {
         Configuration stored = seen.configuration();
-        return loneRows != null
-                && stored != null
+        return stored != null && isWrittenThrough(seen) && WriteThroughIds.hasShortLease(stored);
+    }
+
+    @Override
+    public boolean isWrittenThrough(State seen) {
+        Configuration stored = seen.configuration();
+        return stored != null
                 && WriteThroughIds.appliesTo(stored)
                 && !seen.group().isClosed()
                 && !seen.group().isFrozen();
@@ -133,16 +140,21 @@ final class RestartAttempt implements Restarter {
 
     private boolean run(State seen, Begins begins, Instant since, BooleanSupplier isWanted) throws IOException {
         Configuration known = Objects.requireNonNull(replica.standing().configuration(), "configuration");
+        boolean isShortLeaseOver = begins.compareTo(Begins.IF_SHORT_LEASE) <= 0 && isShortLeaseOver(seen, known);
+        if (begins == Begins.IF_SHORT_LEASE && !isShortLeaseOver) {
+            return shortLease != null;
+        }
         Inheritance inherited = begins == Begins.NOT_YET ? null : inheritance(seen); // L4: after the wait
-        if (begins == Begins.IF_MARKED && inherited == null) {
+        if (inherited == null && begins != Begins.NOT_YET && begins != Begins.ALWAYS) {
             return false;
         }
-        Archived archived = complete(seen, known, begins, isWanted);
-        if (inherited != null && !ArchiveFeed.await(environment, inherited.giveTo(replica, known.lineage()))) {
-            inherited = null;
-        }
-        if (begins == Begins.IF_MARKED && inherited == null) {
-            return false;
+        Archived archived = complete(seen, known, begins == Begins.ALWAYS && inherited == null, isWanted);
+        if (inherited != null && !takes(inherited, known)) {
+            if (begins != Begins.ALWAYS) {
+                return false;
+            }
+            archived = complete(seen, known, true, isWanted);
+            inherited = takes(inherited, known) ? inherited : null;
         }
         if (begins != Begins.NOT_YET && isWanted.getAsBoolean()) {
             if (replica.appliedState().held().awaitedIndex() != 0) {
@@ -153,19 +165,43 @@ final class RestartAttempt implements Restarter {
         return true;
     }
 
-    private @Nullable Inheritance inheritance(State seen) throws IOException {
-        Configuration stored = seen.configuration();
-        return loneRows == null || stored == null || !mayBeMarked(seen)
-                ? null
-                : Inheritance.read(replica, loneRows, stored, true);
+    /**
+     * L4: returns whether a mark shows the short lease, and is old enough. Until its leader stored it, an earlier one
+     * with the long lease may have renewed a read lease.
+     */
+    private boolean isShortLeaseOver(State seen, Configuration known) throws IOException {
+        Configuration stored = Objects.requireNonNullElse(seen.configuration(), known);
+        ShortLease found = shortLease;
+        if (found == null || !found.seen.isSameWait(seen)) {
+            found = mayHaveShortLease(seen) && rows.showsShortLease(stored)
+                    ? new ShortLease(seen, environment.nanoTime())
+                    : null;
+            shortLease = found;
+        }
+        return found != null
+                && environment.nanoTime() - found.foundNanos
+                        >= replica.guarantees().readTrustNanos(stored.leaseNanos());
     }
 
-    /** Gives the replica what it lacks of the archive. Returns what is archived of its history. */
-    private Archived complete(State seen, Configuration known, Begins begins, BooleanSupplier isWanted)
+    private @Nullable Inheritance inheritance(State seen) throws IOException {
+        Configuration stored = seen.configuration();
+        return stored == null || !isWrittenThrough(seen) ? null : Inheritance.read(replica, rows, stored, true);
+    }
+
+    private boolean takes(Inheritance inherited, Configuration known) throws IOException {
+        return ArchiveFeed.await(environment, inherited.giveTo(replica, known.lineage()));
+    }
+
+    /**
+     * Gives the replica what it lacks of the archive. Returns what is archived of its history.
+     *
+     * @param mayLack whether the database may lack acknowledged entries
+     */
+    private Archived complete(State seen, Configuration known, boolean mayLack, BooleanSupplier isWanted)
             throws IOException {
         Configuration stored = seen.configuration();
-        ArchivedState primary = newest(archive, seen);
-        ArchivedState found = later(primary, unlessOlder(further(seen, known, primary, begins)));
+        ArchivedState primary = newest(table, seen);
+        ArchivedState found = later(primary, unlessOlder(further(seen, known, primary, mayLack)));
         // After a rollback, the replica may have a later history than the store and the archive.
         boolean isOwnHistory = stored != null && stored.lineage().equals(known.lineage());
         if (found != null && isOwnHistory) {
@@ -183,7 +219,7 @@ final class RestartAttempt implements Restarter {
         } else if (held == 0) {
             checkNothingIsMissing(seen.group());
         }
-        boolean links = isOwnHistory && loneRows != null && !seen.group().isFrozen();
+        boolean links = isOwnHistory && !seen.group().isFrozen();
         return new Archived(
                 found == null ? null : prefixOf(found.root()), links && primary != null ? prefixOf(primary) : null);
     }
@@ -210,24 +246,24 @@ final class RestartAttempt implements Restarter {
      * had that archive in its place. No stored sample has that form; see {@code GuaranteesTest}.
      */
     private @Nullable ArchivedState further(
-            State seen, Configuration known, @Nullable ArchivedState table, Begins begins) throws IOException {
+            State seen, Configuration known, @Nullable ArchivedState inTable, boolean mayLack) throws IOException {
         ArchiveSettings place = replica.node().options().persistence().further();
-        if (table == null || table.index() < seen.group().closedIndex()) {
+        if (inTable == null || inTable.index() < seen.group().closedIndex()) {
             return newest(place, seen);
-        } else if (begins != Begins.ALWAYS || seen.group().isClosed()) {
+        } else if (!mayLack || seen.group().isClosed()) {
             return null;
         }
         try {
             ArchivedState found = newest(place, seen);
             // D9: after a restore of the database, that archive has later epochs, or a longer and older log
-            return found == null || found.epoch() > known.epoch() || found.timeMillis() < table.timeMillis()
+            return found == null || found.epoch() > known.epoch() || found.timeMillis() < inTable.timeMillis()
                     ? null
                     : found;
         } catch (IOException e) {
             long committed = ArchiveFeed.await(environment, CommittedPosition.read(store, replica.group()))
                     .map(CommittedPosition::index)
                     .orElse(0L);
-            if (table.index() < committed) {
+            if (inTable.index() < committed) {
                 throw e;
             }
             LOG.warn("{} continues from the table alone: {}", replica.label(), e.getMessage());
@@ -307,9 +343,9 @@ final class RestartAttempt implements Restarter {
 
     private IOException missing(String what) {
         return new IOException("the archive "
-                + (archive == null ? "" : archive.store().location() + " ")
-                + "is incomplete: " + what + ". Give the instances the archive that the earlier ones had. After a"
-                + " restore, they need the table (handover.archive.beside-table=true). If the table has lost rows, stop"
+                + table.store().location() + " is incomplete: " + what
+                + ". Give the instances the archive that the earlier ones had."
+                + " If the table has lost rows, stop"
                 + " them and run 'ha-admin recover' with --archive. To start"
                 + " without the state, stop them and run 'ha-admin group forget " + replica.group() + " "
                 + store.adminOptions() + "'");
@@ -356,13 +392,13 @@ final class RestartAttempt implements Restarter {
         if (restoredTo != null) {
             report = new Report(known.lineage(), index, restoredTo, since, cause(seen, lostEpoch));
         }
-        if (isComplete && reached != null && loneRows != null) { // L4: it may end before it has stored its own mark
-            ArchiveFeed.await(environment, loneRows.markProposal(next, reached).get());
+        if (isComplete && reached != null) { // L4: it may end before it has stored its own mark
+            ArchiveFeed.await(environment, rows.markProposal(next, reached).get());
         }
         Prefix base = archived.inTable();
-        if (!isComplete && base != null && archive != null) {
+        if (!isComplete && base != null) {
             new HistoryLink(replica.group(), next.lineage(), epoch, base.lineage(), base.index())
-                    .storeIn(archive.store());
+                    .storeIn(table.store());
         }
         RegisterChange<Boolean> change = RestartRules.begin(
                 seen,

@@ -14,12 +14,19 @@ interface Restarter {
         /** It only takes what the archive has. */
         NOT_YET,
         /** Only the short lease has ended (L4). */
-        IF_MARKED,
+        IF_SHORT_LEASE,
+        /** The store lease has ended, but holders of locks may still act. So nothing may be lost (L5). */
+        IF_COMPLETE,
         ALWAYS
     }
 
-    /** Returns whether the stored configuration can have a mark (L4). */
-    boolean mayBeMarked(State seen);
+    /** Returns whether the stored configuration can have a mark of the short lease (L4). */
+    boolean mayHaveShortLease(State seen);
+
+    /** Returns whether the database should have all entries that were acknowledged (L1). */
+    default boolean isWrittenThrough(State seen) {
+        return false;
+    }
 
     /**
      * Begins one attempt.

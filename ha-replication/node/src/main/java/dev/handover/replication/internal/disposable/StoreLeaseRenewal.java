@@ -204,7 +204,7 @@ final class StoreLeaseRenewal {
         }
         boolean hasShortLease = loneLeaseNanos < periodNanos
                 && newest.leader().equals(replica.self())
-                && WriteThroughIds.appliesTo(newest);
+                && WriteThroughIds.hasShortLease(newest);
         boolean isFresh = newest.lineage().equals(confirmedLineage)
                 && now - leaseStartNanos
                         < (hasShortLease ? Math.min(LONE_READ_NANOS, loneLeaseNanos / 5 * 2) : periodNanos / 2);

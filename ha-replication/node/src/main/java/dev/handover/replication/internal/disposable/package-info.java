@@ -20,9 +20,9 @@
  *     the archive, and leads alone. This is a <i>restart</i> of the group.
  * </ol>
  *
- * <p>Two cases are faster, and lose nothing. A last member that stops in order <i>closes</i> the group, so that the
- * next one need not wait. A leader that is alone stores each entry in the database, and has a short lease; see the
- * package {@code writethrough}.
+ * <p>By default, the leader stores each entry in the database, so a restart loses nothing; see the package {@code
+ * writethrough}. Two cases are also faster. A last member that stops in order <i>closes</i> the group, so that the next
+ * one need not wait. A leader that is alone has a short lease.
  *
  * <h2>Where to begin</h2>
  *
@@ -34,7 +34,7 @@
  * <li>A node's id and directory: {@code TemporaryHome}, {@code FileTimeRefresher}
  * <li>Access to the register and the archive: {@code GroupRegister}, {@code ArchiveFeed}, {@code ContinuedState}
  * <li>Waiting no longer than necessary: {@code EarlyNotices}, {@code NoticeWaits}, {@code WaitRecord}
- * <li>Limiting what a restart loses: {@code LossBound}, {@code WriteWindow}, {@code UploadAfterFault}
+ * <li>Limiting what the archive lacks: {@code LossBound}, {@code WriteWindow}, {@code UploadAfterFault}
  * <li>A database that was restored: {@code RollbackCheck}
  * <li>A split network: {@code MinorityStepDown}, {@code NetworkParts}
  * <li>Elections, which work in this way also on nodes with disks: {@code ElectionRestart}

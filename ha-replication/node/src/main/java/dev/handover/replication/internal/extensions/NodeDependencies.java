@@ -97,7 +97,7 @@ final class NodeDependencies implements Supplier<List<Dependency>> {
                 : runtime.configurationStore().description().name();
         List<String> stops = new ArrayList<>(NEED_THE_STORE);
         if (runtime.options().isDisposable()) {
-            stops.add("commands and reads after the store lease");
+            stops.add("commands that are written through, and all calls after the store lease");
         }
         return new Dependency(Kind.COORDINATION_STORE, name, false, state, detail, stops);
     }

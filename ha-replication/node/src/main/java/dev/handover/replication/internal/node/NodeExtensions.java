@@ -117,7 +117,7 @@ final class NodeExtensions implements NodeExtension {
         }
 
         @Override
-        public void execute(Effect.OfLoneLeader effect) {
+        public void execute(Effect.OfTable effect) {
             for (GroupExtension extension : parts) {
                 extension.execute(effect);
             }

@@ -8,6 +8,7 @@ import dev.handover.replication.internal.colours.ColourClaims;
 import dev.handover.replication.internal.context.WantedVersions;
 import dev.handover.replication.internal.questions.OpsChannel;
 import dev.handover.replication.internal.releases.Vetoes;
+import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.runs.JobPort;
 import dev.handover.replication.internal.runs.NodeRuns;
 import dev.handover.replication.internal.threads.Worker;
@@ -84,6 +85,12 @@ public final class NodeInternals {
     /** Returns whether the node has an archive other than the database's table, which keeps only the newest state. */
     public boolean archivesHistory() {
         return runtime.options().persistence().outside() != null;
+    }
+
+    /** Returns whether a stalled leader should stay ready, because it answers reads, and no other node could write. */
+    public boolean refusesOnlyCommands(GroupId group) {
+        Replica replica = runtime.replica(group);
+        return replica != null && replica.board().refusesOnlyCommands();
     }
 
     /** Lets this node lead the group only while no other one can, because it would not run the group's jobs. */

@@ -297,7 +297,7 @@ public final class StoreMonitor {
                     node.options().isDisposable()
                             ? ", for at most the store lease of "
                                     + node.options().topology().storeLease().toSeconds()
-                                    + " s, and not if only one is in sync"
+                                    + " s, and not if only one is in sync. Writes that need the database wait, and then fail"
                             : "");
         }
         unreachable = reason;

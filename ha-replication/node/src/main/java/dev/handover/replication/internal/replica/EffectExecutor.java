@@ -155,7 +155,7 @@ public final class EffectExecutor {
             replica.send(send.to(), send.message()); // the core handles lost messages
         } else if (requests.execute(effect)) {
             return;
-        } else if (effect instanceof Effect.OfLoneLeader lone) {
+        } else if (effect instanceof Effect.OfTable lone) {
             replica.extensions().execute(lone);
         } else if (effect instanceof Effect.ReadConfiguration) {
             storeClient.read();

@@ -120,7 +120,9 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
         this.store = store;
         guarantees = node.options().guarantees(group, content);
         boolean writesThrough = guarantees.writes() == Guarantees.Writes.DATABASE;
-        self = new ReplicaId(node.self(), writesThrough ? WriteThroughIds.logId(store.logId()) : store.logId());
+        self = new ReplicaId(
+                node.self(),
+                writesThrough ? WriteThroughIds.logId(store.logId(), !guarantees.restartsQuickly()) : store.logId());
         label = "[" + group + " " + node.self() + "]";
         hosted = stateMachine.unwrap() instanceof HostedStateMachine own ? own : null;
         options = node.options().protocol().withLeases(guarantees.leases());

@@ -348,7 +348,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
     }
 
     void reportOlderNodes() {
-        steps.step(new Event.OlderNodes(!replica.levelRequests().olderNodes().isEmpty()));
+        steps.step(new Event.AnnouncedLevel(replica.levelRequests().announcedLevel()));
     }
 
     @Override

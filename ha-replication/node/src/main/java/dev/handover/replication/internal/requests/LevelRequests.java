@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,13 +71,13 @@ public final class LevelRequests implements SharedStateLevel {
         return configuration != null && configuration.featureLevel() >= LEVEL;
     }
 
-    /** Returns the nodes of this site that have announced a replica, and cannot read the level. */
-    public List<NodeId> olderNodes() {
-        return replica.node().members().stream()
-                .filter(member -> member.featureLevel() < LEVEL && member.logs().containsKey(replica.group()))
-                .map(Member::node)
-                .sorted()
-                .toList();
+    /** Returns the highest level that all nodes of this site can read which have announced a replica. */
+    public int announcedLevel() {
+        return announced().mapToInt(Member::featureLevel).min().orElse(FeatureLevels.HIGHEST);
+    }
+
+    private Stream<Member> announced() {
+        return replica.node().members().stream().filter(member -> member.logs().containsKey(replica.group()));
     }
 
     @Override
@@ -148,7 +149,11 @@ public final class LevelRequests implements SharedStateLevel {
             return "This node has " + SETTING + " " + setting() + ". Remove the setting on all nodes when you no longer"
                     + " need the way back to an earlier release";
         }
-        List<NodeId> here = olderNodes();
+        List<NodeId> here = announced()
+                .filter(member -> member.featureLevel() < LEVEL)
+                .map(Member::node)
+                .sorted()
+                .toList();
         List<NodeId> there = owner.olderNodesOfOtherSite();
         if (!here.isEmpty() || !there.isEmpty()) {
             String others = there + " of the other site";

@@ -13,12 +13,14 @@ import java.util.concurrent.TimeUnit;
  * long a successor waits when all members are gone. {@link NodeOptions#guarantees} decides it, and the rest of the node
  * asks this value instead of the settings.
  *
+ * @param restartsQuickly whether a leader that writes through has the short store lease beside other members, too
  * @param storeLease zero with disks
  * @param admitsUnleased whether replicas of earlier releases can lead it without a store lease (E2)
  */
 public record Guarantees(
         Content content,
         Writes writes,
+        boolean restartsQuickly,
         LeaseOptions leases,
         Duration storeLease,
         NodeOptions.Timeouts timeouts,
@@ -40,7 +42,7 @@ public record Guarantees(
     /** Where a write is when it is acknowledged. For a job, this decides only about the store lease. */
     public enum Writes {
         DISKS("on the disks of in-sync replicas"),
-        /** Another archive replaces the table. */
+        /** A job whose patience is longer than the short lease. */
         MEMORY("in the memory of the in-sync instances, even if that is only one"),
         TWO_PLACES("on all in-sync instances, and in the database if there is only one"),
         DATABASE("in the database and on all in-sync instances");
@@ -100,6 +102,11 @@ public record Guarantees(
         return withDrift(durability().loneLeaseNanos()) + trust;
     }
 
+    /** L5: returns the same for a leader with the long lease. */
+    public long completeWaitNanos(long storeLeaseNanos, long readLeaseNanos) {
+        return withDrift(storeLeaseNanos) + readTrustNanos(readLeaseNanos);
+    }
+
     /**
      * D4: returns the time after which no replica of the old history serves, and no caller trusts its answers.
      *
@@ -115,7 +122,7 @@ public record Guarantees(
     }
 
     /** D8: returns for how long a read lease, or a confirmed leadership, can outlast the store lease. */
-    private long readTrustNanos(long readLeaseNanos) {
+    public long readTrustNanos(long readLeaseNanos) {
         return Math.max(timeouts.failure().toNanos(), readLeaseNanos);
     }
 
@@ -146,7 +153,10 @@ public record Guarantees(
             case MEMORY -> "a successor " + lossy;
             case TWO_PLACES ->
                 "their successor " + waits(shortWaitNanos(read)) + " if there was only one, and otherwise " + lossy;
-            case DATABASE -> "a successor " + waits(shortWaitNanos(read)) + " and has every write";
+            case DATABASE ->
+                "a successor "
+                        + waits(restartsQuickly ? shortWaitNanos(read) : completeWaitNanos(storeLease.toNanos(), read))
+                        + " and has every write";
         };
     }
 

@@ -122,6 +122,7 @@ public record NodeOptions(
         return new Guarantees(
                 content,
                 writes,
+                persistence.restartsQuickly(),
                 leases,
                 writes == Writes.DISKS ? Duration.ZERO : topology.storeLease(),
                 timeouts,
@@ -129,17 +130,16 @@ public record NodeOptions(
     }
 
     private Writes writes(GroupId group, Content content) {
-        // The short lease would end a job with a longer patience too early.
-        boolean needsLongLease =
-                content == Content.NONE && timeouts.jobPatience().compareTo(Topology.DEFAULT_JOB_PATIENCE) > 0;
-        if (content == Content.NONE && hasElectionRecord()) {
-            return needsLongLease ? Writes.MEMORY : Writes.TWO_PLACES;
-        } else if (!hasStoreLease()) {
+        if (!hasStoreLease() && !(content == Content.NONE && hasElectionRecord())) {
             return Writes.DISKS;
-        } else if (persistence.table() == null || needsLongLease) {
-            return Writes.MEMORY;
+        } else if (content != Content.NONE) {
+            return persistence.writesThrough(group) ? Writes.DATABASE : Writes.TWO_PLACES;
         }
-        return persistence.writesThrough(group) ? Writes.DATABASE : Writes.TWO_PLACES;
+        // The short lease would end a job with a longer patience too early.
+        boolean needsLongLease = timeouts.jobPatience().compareTo(Topology.DEFAULT_JOB_PATIENCE) > 0;
+        return needsLongLease || !hasElectionRecord() && persistence.table() == null
+                ? Writes.MEMORY
+                : Writes.TWO_PLACES;
     }
 
     /** Returns the size limit for entries that are kept only for the archive or the other site. */

@@ -13,12 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param outside any other archive; null if there is none
  * @param writesAllThrough whether all groups write through beside other members
  * @param writtenThrough the groups that do so in any case
+ * @param restartsQuickly whether these groups have the short store lease beside other members, too
  */
 public record Persistence(
         @Nullable ArchiveSettings table,
         @Nullable ArchiveSettings outside,
         boolean writesAllThrough,
-        Set<GroupId> writtenThrough) {
+        Set<GroupId> writtenThrough,
+        boolean restartsQuickly) {
 
     /** Returns the archive from which a disposable group continues; null if there is none. */
     public @Nullable ArchiveSettings primary() {
@@ -37,17 +39,13 @@ public record Persistence(
     /** The settings of a builder that make up this value. */
     public static final class Settings {
         public @Nullable ArchiveSettings archive;
-        public boolean besideTable;
-        public boolean writesAllThrough;
+        public @Nullable Boolean writesAllThrough;
         public Set<GroupId> writtenThrough = Set.of();
-
-        private boolean isTableGiven() {
-            return archive != null && archive.store() instanceof DatabaseArchiveStore;
-        }
+        public boolean restartsQuickly;
 
         /** Returns whether a disposable node has to open the table itself. */
         public boolean needsTable() {
-            return archive == null || besideTable && !isTableGiven();
+            return !(archive != null && archive.store() instanceof DatabaseArchiveStore);
         }
 
         /**
@@ -57,19 +55,19 @@ public record Persistence(
          * @throws IllegalArgumentException if the combination is forbidden
          */
         public Persistence resolve(boolean disposable, @Nullable ArchiveSettings opened) {
-            boolean writesThrough = writesAllThrough || !writtenThrough.isEmpty();
-            if (!disposable && (writesThrough || besideTable)) {
-                throw new IllegalArgumentException((writesThrough ? "writeThrough" : "archiveBesideTable")
+            boolean all = !Boolean.FALSE.equals(writesAllThrough);
+            if (!disposable
+                    && (restartsQuickly || Boolean.TRUE.equals(writesAllThrough) || !writtenThrough.isEmpty())) {
+                throw new IllegalArgumentException((restartsQuickly ? "quickRestart" : "writeThrough")
                         + " is set for a node with an id and a data directory, whose disk has each write, and only"
                         + " disposable nodes have it; remove the setting");
-            } else if (writesThrough && archive != null && !besideTable && !isTableGiven()) {
-                throw new IllegalArgumentException("writeThrough needs the database's table, which the archive "
-                        + archive.store().location() + " replaces; keep both with archiveBesideTable"
-                        + " (handover.archive.beside-table=true), or remove the setting");
+            } else if (restartsQuickly && !all && writtenThrough.isEmpty()) {
+                throw new IllegalArgumentException("quickRestart is set, but no group writes through, so a successor"
+                        + " must wait for the store lease; remove the setting, or that of write-through");
             }
-            return isTableGiven()
-                    ? new Persistence(archive, null, writesAllThrough, writtenThrough)
-                    : new Persistence(opened, archive, writesAllThrough, writtenThrough);
+            return needsTable()
+                    ? new Persistence(opened, archive, all, writtenThrough, restartsQuickly)
+                    : new Persistence(archive, null, all, writtenThrough, restartsQuickly);
         }
     }
 }

@@ -117,7 +117,7 @@ public final class AwaitedNodes {
         } else if (replica.node().options().isDisposable()) {
             return "This node cannot reach the in-sync replicas " + awaited + " of group " + replica.group()
                     + ". If they have ended, the group continues here by itself after the store lease and a margin,"
-                    + " by default about 45 s, or a few seconds if there was only one or writeThrough is set";
+                    + " by default about 35 s, or a few seconds if there was only one";
         }
         return configuration.commitsWithoutOne() ? withoutPartner(configuration, awaited) : unreachable(awaited);
     }

@@ -29,7 +29,7 @@ final class StallDetector {
 
     private final ReplicaContext replica;
     private boolean awaits;
-    private boolean refuses;
+    private volatile boolean refuses;
     private long sinceNanos;
     private volatile @Nullable String stalled;
 
@@ -43,6 +43,11 @@ final class StallDetector {
     @Nullable
     String stalled() {
         return stalled;
+    }
+
+    /** Returns whether the stall concerns only commands, so that this leader still answers reads. */
+    boolean refusesOnlyCommands() {
+        return refuses;
     }
 
     /**
@@ -77,7 +82,7 @@ final class StallDetector {
             awaits = true;
             sinceNanos = nowNanos;
         }
-        if (stalled != null || nowNanos - sinceNanos < LASTING_NANOS) {
+        if (stalled != null && !refuses || nowNanos - sinceNanos < LASTING_NANOS) {
             return false;
         }
         StoreProblem store = replica.storeProblem();
@@ -86,6 +91,7 @@ final class StallDetector {
             return false;
         }
         String explained = explained(awaited, awaitsStore, store);
+        refuses = false;
         stalled = explained;
         publish(false, explained);
         return true;

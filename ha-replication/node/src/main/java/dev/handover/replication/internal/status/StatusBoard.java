@@ -196,6 +196,11 @@ public final class StatusBoard {
         followers = core.followers();
     }
 
+    /** Returns whether this leader refuses commands for lack of the archive, and still answers reads. Any thread. */
+    public boolean refusesOnlyCommands() {
+        return stall.refusesOnlyCommands();
+    }
+
     /** Returns the last published commit index. Any thread. */
     public long commitIndex() {
         return commitIndex;

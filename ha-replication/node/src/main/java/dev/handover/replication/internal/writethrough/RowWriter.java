@@ -29,6 +29,8 @@ import org.slf4j.Logger;
 public final class RowWriter {
     private static final Logger LOG = Loggers.of(RowWriter.class);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** L7: with this, another member serves before commands are refused, at half of their default time-out. */
+    private static final long CANNOT_STORE_NANOS = TimeUnit.MILLISECONDS.toNanos(1250);
 
     /** @param lastIndex of its entries; 0 for the mark */
     private record Write(WriteThroughRows.Change change, long lastIndex, long sinceNanos) {}
@@ -80,7 +82,7 @@ public final class RowWriter {
         stuckNanos = replica.node().options().timeouts().command().toNanos() / 2;
     }
 
-    public synchronized void execute(Effect.OfLoneLeader effect) {
+    public synchronized void execute(Effect.OfTable effect) {
         if (effect instanceof Effect.LeadsAlone alone) {
             Rows next = new Rows(alone);
             Mark mark = new Mark(hasState, alone.index(), alone.indexEpoch());
@@ -96,6 +98,11 @@ public final class RowWriter {
             } catch (IOException e) {
                 throw new UncheckedIOException(e); // the replica stops itself
             }
+        } else if (effect instanceof Effect.LeaderCannotStore asked) {
+            if (table.canStore()) { // L7: a leader that cannot store its barrier would end all reads
+                replica.post(new Event.CanStore(asked.epoch()));
+            }
+            return;
         }
         write();
     }
@@ -199,30 +206,29 @@ public final class RowWriter {
 
     /** Returns whether commands should be refused, because they would only time out with an unknown outcome. */
     public synchronized boolean isStuck(long nowNanos) {
-        Rows present = rows;
-        Write oldest = present == null ? null : present.writes.peekFirst();
-        return hasState
-                && present != null
-                && oldest != null
-                && nowNanos - oldest.sinceNanos >= stuckNanos
-                && !isOver(present);
+        Write oldest = oldestWrite();
+        return hasState && oldest != null && nowNanos - oldest.sinceNanos >= stuckNanos;
     }
 
-    /**
-     * Returns for how long a write has waited for a connection; 0 if none does. A locked or full table does not count,
-     * because it would stop another leader, too, which could then not even answer reads.
-     */
-    public synchronized long unconnectedNanos(long nowNanos) {
-        Write oldest = rows == null ? null : rows.writes.peekFirst();
-        return oldest == null ? 0 : Math.min(nowNanos - oldest.sinceNanos, table.unconnectedNanos());
+    /** L7: returns whether a write keeps failing or gets no answer. One that only waits behind others does not count. */
+    public synchronized boolean cannotStore(long nowNanos) {
+        Write oldest = oldestWrite();
+        return oldest != null
+                && nowNanos - oldest.sinceNanos >= CANNOT_STORE_NANOS
+                && (!problem.isEmpty() || table.silentNanos() >= CANNOT_STORE_NANOS);
+    }
+
+    private @Nullable Write oldestWrite() {
+        Rows present = rows;
+        return present == null || isOver(present) ? null : present.writes.peekFirst();
     }
 
     /** Returns why commands are refused; empty if they are not. */
     public synchronized String backlog() {
         return archive == null || !isStuck(replica.nowNanos())
                 ? ""
-                : (WriteThroughIds.always(replica.self()) ? "writeThrough is set" : "this is the only instance in sync")
-                        + ", so each change must be stored in the database "
+                : (WriteThroughIds.always(replica.self()) ? "" : "this is the only instance in sync, so ")
+                        + "each change must be stored in the database "
                         + archive.location()
                         + ", which does not accept it. Writes continue when it does. Cause: "
                         + (problem.isEmpty() ? "it does not answer, or the table is locked" : problem);

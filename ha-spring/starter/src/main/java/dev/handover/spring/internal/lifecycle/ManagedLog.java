@@ -80,6 +80,10 @@ public final class ManagedLog implements ReplicatedLog {
         this.observations = observations;
     }
 
+    boolean refusesOnlyCommands() {
+        return node.internals().refusesOnlyCommands(group);
+    }
+
     /** Returns the log of an election, which has no state machine. */
     static ManagedLog ofElection(
             String name, HaNode node, HandoverProperties properties, LogObservations observations) {

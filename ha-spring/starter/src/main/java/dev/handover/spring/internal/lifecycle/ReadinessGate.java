@@ -253,7 +253,7 @@ public final class ReadinessGate implements GenericApplicationListener, Disposab
     private void updateReadiness(ManagedLog log, GroupStatus status) {
         Configuration known = status.configuration();
         boolean isAlone = log.isDisposable() && known != null && known.inSync().size() == 1;
-        boolean isStalled = status.stalled() != null && !isAlone;
+        boolean isStalled = status.stalled() != null && !isAlone && !log.refusesOnlyCommands();
         if (isStalled != stalled.contains(log.group())) { // the node logs the reason
             settle(() -> {
                 if (!isStalled) {

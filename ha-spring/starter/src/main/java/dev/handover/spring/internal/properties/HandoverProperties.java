@@ -44,9 +44,11 @@ import org.springframework.util.unit.DataSize;
  *     'java.io.tmpdir'.
  * @param storeLease How long jobs and disposable instances serve while the store does not answer. When all of them were
  *     killed, new ones wait for a little longer than that. Default: 30s.
- * @param writeThrough Whether disposable instances store each write in the database before they acknowledge it, even
- *     while several are in sync. Nothing is then lost if all are killed at once. Default: false.
+ * @param writeThrough Whether disposable instances store each write in the database before they acknowledge it. With
+ *     false, a kill of all instances loses about 2s of writes. Default: true.
  * @param writeThroughGroups Groups that write through even if the others do not, such as 'shared'. Default: none.
+ * @param quickRestart Whether the state returns within seconds after a kill of all instances, instead of after the
+ *     store lease. In return, reads stop after 2s without the database. Default: false.
  * @param cluster Name of the cluster. All its nodes need the same name, and clusters that share a database or a
  *     ZooKeeper need different names. In ZooKeeper, it also names the cluster's znode. Default: spring.application.name
  *     with the database and for disposable instances; otherwise 'default', with the znode 'handover'.
@@ -160,6 +162,7 @@ public record HandoverProperties(
         @Nullable Duration storeLease,
         @Nullable Boolean writeThrough,
         @Nullable List<String> writeThroughGroups,
+        @Nullable Boolean quickRestart,
         @Nullable String cluster,
         @Nullable List<String> voters,
         @Nullable Duration commandTimeout,
@@ -252,7 +255,7 @@ public record HandoverProperties(
         StoreSetting.checkDisposable(
                 isNameless || StoreSetting.isDisposable(store, dataDirectory), nodeId, storeLease, temporaryDirectory);
         if (!StoreSetting.isDisposable(store, dataDirectory)) {
-            StoreSetting.refuseWriteThrough(writeThrough, writeThroughGroups, archive.besideTable());
+            StoreSetting.refuseWriteThrough(writeThrough, writeThroughGroups, quickRestart);
         }
         if (VoterSetting.of(voters) != null) {
             checkNoZooKeeper(zookeeper, election);
@@ -555,10 +558,9 @@ public record HandoverProperties(
      * Archive.
      *
      * @param store Where the groups are archived: 'file:/mnt/backup', 's3://bucket/prefix', or what an
-     *     ArchiveStoreProvider opens. Use the same on every node. Default: the ArchiveStore bean. Without one,
-     *     disposable instances use their database, and others have no archive.
-     * @param besideTable Whether disposable instances keep their archive in the database, too, which is recommended.
-     *     Otherwise, the store replaces it, and a kill of the only instance can lose writes. Default: false.
+     *     ArchiveStoreProvider opens. Use the same on every node. Default: the ArchiveStore bean, or none.
+     *     Disposable instances also keep their newest state in the database.
+     * @param besideTable Only true is accepted: disposable instances always keep their table beside the store.
      * @param keys Keys that encrypt the archive, each as NAME:KEY with 32 bytes in Base64. The first one encrypts, all
      *     of them decrypt. Default: no encryption.
      * @param interval Longest time until a change is uploaded. Default: 1s.

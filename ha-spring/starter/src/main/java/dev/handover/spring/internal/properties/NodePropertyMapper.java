@@ -36,7 +36,11 @@ public final class NodePropertyMapper {
         ifSet(properties.temporaryDirectory(), path -> builder.temporaryDirectory(Path.of(path)));
         ifSet(properties.writeThrough(), all -> builder.writeThrough(all));
         ifSet(properties.writeThroughGroups(), names -> builder.writeThrough(groups(names)));
-        ifSet(properties.archive().besideTable(), builder::archiveBesideTable);
+        ifSet(properties.quickRestart(), builder::quickRestart);
+        ifSet(
+                properties.archive().besideTable(),
+                beside -> PropertyNames.checked(
+                        "handover.archive.beside-table", Map.of(), () -> builder.archiveBesideTable(beside)));
         return builder;
     }
 

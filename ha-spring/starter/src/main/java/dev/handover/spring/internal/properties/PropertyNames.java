@@ -16,6 +16,7 @@ public final class PropertyNames {
             Map.entry("node id", "handover.node-id"),
             Map.entry("voters", VoterSetting.KEY),
             Map.entry("writeThrough", "handover.write-through"),
+            Map.entry("quickRestart", "handover.quick-restart"),
             Map.entry("storeLease", "handover.store-lease"),
             Map.entry("commandTimeout", "handover.command-timeout"),
             Map.entry("sessionTimeout", "handover.session-timeout"),

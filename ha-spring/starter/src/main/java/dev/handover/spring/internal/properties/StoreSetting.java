@@ -134,13 +134,13 @@ public final class StoreSetting {
 
     /** Refuses the settings that need the table of disposable nodes. */
     static void refuseWriteThrough(
-            @Nullable Boolean all, @Nullable List<String> groups, @Nullable Boolean besideTable) {
+            @Nullable Boolean all, @Nullable List<String> groups, @Nullable Boolean quickRestart) {
         if (Boolean.TRUE.equals(all)) {
             throw onlyDisposable("handover.write-through");
         } else if (isSet(groups)) {
             throw onlyDisposable("handover.write-through-groups");
-        } else if (Boolean.TRUE.equals(besideTable)) {
-            throw onlyDisposable("handover.archive.beside-table");
+        } else if (Boolean.TRUE.equals(quickRestart)) {
+            throw onlyDisposable("handover.quick-restart");
         }
     }
 
