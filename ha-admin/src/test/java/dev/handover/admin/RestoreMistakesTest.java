@@ -60,7 +60,6 @@ class RestoreMistakesTest {
                 .temporaryDirectory(directory)
                 .database(source, "shop")
                 .archive(ArchiveSettings.of(ArchiveStores.open(place(archive))).withKeys(ArchiveKeys.of(KEY)))
-                .archiveBesideTable(true)
                 .transport(NettyTransport.listen("127.0.0.1", 0))
                 .storage(new StorageOptions(1 << 20, 0))
                 .start();

@@ -72,11 +72,11 @@ class StateJarIT {
     }
 
     @Test
-    void shouldCompareWriteThroughAndStandbysWithTheDefaults() {
-        String page = state("--systems disposable,write-through,standbys --work counter --first 0 --kills 0");
+    void shouldCompareMemoryAndStandbysWithTheDefaults() {
+        String page = state("--systems disposable,memory,standbys --work counter --first 0 --kills 0");
 
         assertThat(page).contains("| work | ÷ Handover |");
-        for (String system : new String[] {"Handover with write-through", "Handover with standbys"}) {
+        for (String system : new String[] {"Handover without write-through", "Handover with standbys"}) {
             assertThat(page).contains("## " + system + ": ratios", "| " + system + " | exact: ");
         }
     }

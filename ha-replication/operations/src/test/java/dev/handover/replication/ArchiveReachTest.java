@@ -34,8 +34,7 @@ class ArchiveReachTest {
         Path volume = pods.simulator.newProcess("volume").mount(new SimulatedDisk());
         FileArchiveStore archive = FileArchiveStore.open(Files.createDirectories(volume.resolve("archive")));
 
-        assertThat(reachSeconds(builder -> builder.archive(archive).archiveBesideTable(true)))
-                .isGreaterThanOrEqualTo(AGE.toSeconds());
+        assertThat(reachSeconds(builder -> builder.archive(archive))).isGreaterThanOrEqualTo(AGE.toSeconds());
     }
 
     private double reachSeconds(Consumer<HaNode.Builder> settings) throws Exception {

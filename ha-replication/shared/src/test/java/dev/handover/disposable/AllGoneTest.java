@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** All in-sync replicas are killed or cut off, or the database fails (D1 to D4). */
+/** Without write-through, all in-sync replicas are killed or cut off, or the database fails (D1 to D4). */
 @Tag(Tier.SLOW)
 class AllGoneTest {
     /** The short lease of 5 s, its margins, and some seconds to notice. */
@@ -39,6 +39,7 @@ class AllGoneTest {
 
     @BeforeEach
     void shortenTheLease() {
+        pods.writesThrough = false;
         pods.settings = builder -> builder.storeLease(Duration.ofSeconds(5));
     }
 
@@ -75,8 +76,8 @@ class AllGoneTest {
 
     @Test
     void shouldWaitOnlyOnceIfTheApplicationJoinsItsGroupsInTurn() {
-        pods.hasOtherArchive = true;
-        pods.start(1).get(0).process.kill();
+        pods.start(2);
+        pods.killAll();
         pods.joinsInTurn = true;
 
         pods.awaitServing(pods.begin(), Duration.ofSeconds(1));
@@ -84,8 +85,8 @@ class AllGoneTest {
 
     @Test
     void shouldTellCallersWhenTheGroupReturns() {
-        pods.hasOtherArchive = true;
-        pods.start(1).get(0).process.kill();
+        pods.start(2);
+        pods.killAll();
         Pod next = pods.begin();
         pods.pass(2);
 
@@ -106,20 +107,20 @@ class AllGoneTest {
 
     @Test
     void shouldContinueFromAStandbyThatHasMoreThanTheArchiveAndKeepTheOtherStandby() {
-        pods.hasOtherArchive = true;
-        pods.settings = builder -> builder.storeLease(Duration.ofSeconds(5)).replicas(1);
-        List<Pod> three = pods.start(3);
+        pods.settings = builder -> builder.storeLease(Duration.ofSeconds(5)).replicas(2);
+        List<Pod> four = pods.start(4);
         pods.pass(2);
-        pods.database.cut(three.get(0).process);
-        three.get(1).put("k", "not archived");
+        pods.database.lock(ArchiveTable.NAME, any -> true);
+        four.get(2).put("k", "not archived");
         pods.pass(1);
-        three.get(0).process.kill();
+        four.subList(0, 2).forEach(member -> member.process.kill());
+        pods.database.unlock(ArchiveTable.NAME);
         Pod newcomer = pods.begin();
 
         pods.await(RESTART, "the restart", () -> !pods.restarts.isEmpty());
 
         assertNotEquals(newcomer.node.id(), pods.restarts.get(0).node());
-        for (Pod pod : List.of(three.get(1), three.get(2), newcomer)) {
+        for (Pod pod : List.of(four.get(2), four.get(3), newcomer)) {
             assertEquals(
                     "not archived",
                     pods.awaitServing(pod, Duration.ofSeconds(3)).get("k"));
@@ -129,14 +130,17 @@ class AllGoneTest {
 
     @Test
     void shouldStopALeaderThatIsCutOffBeforeTheNextOneBeginsAndRefuseItsReturn() {
-        pods.hasOtherArchive = true;
-        Pod old = pods.start(1).get(0);
+        List<Pod> pair = pods.start(2);
+        Pod old = pair.get(0);
         old.put("k", "archived");
         pods.pass(2);
-        pods.database.cut(old.process);
+        for (Pod member : pair) {
+            pods.database.cut(member.process);
+            pods.network.cutOneWay(member.host, "pod-2");
+            pods.network.cutOneWay("pod-2", member.host);
+        }
         old.put("k", "lost");
-        pods.network.cutOneWay(old.host, "pod-1");
-        pods.network.cutOneWay("pod-1", old.host);
+
         Pod next = pods.begin();
 
         pods.pass(5);
@@ -154,10 +158,10 @@ class AllGoneTest {
 
     @Test
     void shouldLetAnOldInstanceFollowIfTheNewHistoryHasAllThatItApplied() {
-        pods.hasOtherArchive = true;
-        Pod old = pods.start(1).get(0);
+        Pod old = pods.start(2).get(0);
         old.put("k", "archived");
         pods.pass(2);
+        pods.all.get(1).process.kill();
         old.process.pause();
         Pod next = pods.awaitServing(pods.begin(), RESTART);
         next.put("k", "new");
@@ -283,11 +287,10 @@ class AllGoneTest {
 
     @Test
     void shouldUseTheEarlierHistoryIfTheNewOneWasKilledBeforeItWasArchived() {
-        pods.hasOtherArchive = true;
-        Pod first = pods.start(1).get(0);
+        Pod first = pods.start(2).get(0);
         first.put("k", "v");
         pods.pass(2);
-        first.process.kill();
+        pods.killAll();
         Pod second = pods.begin();
         second.node.events().subscribe(event -> {
             if (event instanceof HaEvent.HistoryRestarted) {

@@ -64,16 +64,18 @@ class DatabaseFailoverTest {
     void shouldServeThroughAFailoverOfTwoMinutesWithALongerLease() {
         pods.settings = builder -> builder.storeLease(Duration.ofSeconds(150));
         Pod pod = pods.start(2).get(0);
+        pod.put("a", "before");
         pods.pass(3);
         pods.database.stop();
         for (int second = 0; second < 160; second += 5) {
             if (second == 120) {
                 pods.database.start();
             }
-            pod.put("a", "at " + second);
+            assertEquals("before", pod.get("a"));
             pods.pass(5);
         }
 
-        assertEquals("at 155", pod.get("a"));
+        pod.put("a", "after");
+        assertEquals("after", pod.get("a"));
     }
 }

@@ -11,12 +11,13 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.handover.NodeId;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
+import dev.handover.archive.internal.database.ArchiveTable;
 import dev.handover.archive.internal.reader.ArchivedState;
 import dev.handover.archive.internal.store.FileArchiveStore;
-import dev.handover.coordination.MemberAttributes;
 import dev.handover.disposable.Pods.Pod;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.database.internal.DatabaseException;
 import dev.handover.testkit.internal.database.SimulatedDatabase;
 import dev.handover.testkit.internal.files.SimulatedDisk;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -73,7 +75,7 @@ class GuaranteesTest {
     @ParameterizedTest
     @CsvSource({
         "false, in the database if there is only one, otherwise waits 43 s and can lack the last writes",
-        "true, in the database and on all, waits 3 s and has every write"
+        "true, in the database and on all, waits 34 s and has every write"
     })
     void shouldLogTheGuaranteesAtTheStart(boolean writesThrough, String place, String successor) {
         pods.settings = builder -> builder.writeThrough(writesThrough);
@@ -86,23 +88,9 @@ class GuaranteesTest {
                 .contains(place, "lease of 200 ms", successor);
     }
 
-    @ParameterizedTest
-    @CsvSource({"one, false, 2", "two, false, 0", "one, true, 0"})
-    void shouldWarnOnceOnEachNodeIfOneHostHasAllCopies(String secondHost, boolean writesThrough, int warnings) {
-        for (String host : List.of("one", secondHost)) {
-            pods.settings =
-                    builder -> builder.attribute(MemberAttributes.HOST, host).writeThrough(writesThrough);
-            pods.start(1);
-        }
-
-        pods.pass(11);
-
-        assertThat(logged("run on one host")).hasSize(warnings).allMatch(line -> line.contains("write-through=true"));
-    }
-
     @Test
     void shouldKeepWritingThroughAndFillAnArchiveBesideTheTable() {
-        pods.settings = builder -> builder.archive(outside()).archiveBesideTable(true);
+        pods.settings = builder -> builder.archive(outside());
         Pod first = pods.start(1).get(0);
         first.put("k", "last");
         first.process.kill();
@@ -116,47 +104,45 @@ class GuaranteesTest {
         ArchivedState copy = next.call(() -> ArchivedState.newest(
                 ArchiveSettings.of(outside()), STATE, status.configuration().lineage(), Long.MAX_VALUE));
         assertThat(copy.index()).isEqualTo(status.commitIndex());
-        assertThat(logged("replaces the database's table")).isEmpty();
     }
 
     @Test
-    void shouldWarnIfAnArchiveReplacesTheTableAndContinueWhenTheAdviceIsTaken() {
+    void shouldMoveTheStateOfAnArchiveThatHasReplacedTheTable() throws DatabaseException {
         pods.settings = builder -> builder.archive(outside());
         Pod first = pods.start(1).get(0);
         first.put("k", "outside");
         first.stop();
-        assertThat(logged("replaces the database's table"))
-                .singleElement()
-                .asString()
-                .contains("backup", "can be lost", "archiveBesideTable");
+        pods.emptyTable();
 
-        pods.settings = builder -> builder.archive(outside()).archiveBesideTable(true);
         pods.start(1).get(0).stop();
-        pods.settings = builder -> {};
 
+        pods.settings = builder -> {};
         assertThat(pods.start(1).get(0).get("k")).isEqualTo("outside");
     }
 
     @Test
-    void shouldNotContinueFromATableThatAnArchiveHasReplacedMeanwhile() {
-        pods.start(1).get(0).stop();
-        pods.settings = builder -> builder.archive(outside()).archiveBesideTable(true);
-        pods.start(1).get(0).stop();
+    void shouldNotContinueFromATableThatAnArchiveHasReplacedMeanwhile() throws DatabaseException {
+        pods.writesThrough = false;
         pods.settings = builder -> builder.archive(outside());
-        Pod replacing = pods.start(1).get(0);
-        replacing.put("k", "only outside");
+        Pod first = pods.start(1).get(0);
+        first.put("k", "in the table");
+        first.stop();
+        var outdated = Map.copyOf(pods.database.table(ArchiveTable.NAME, "shop"));
+        pods.start(2).get(0).put("k", "only outside");
         pods.pass(3);
-        replacing.process.kill();
+        pods.killAll();
+        pods.emptyTable();
+        pods.database.table(ArchiveTable.NAME, "shop").putAll(outdated);
 
-        pods.settings = builder -> builder.archive(outside()).archiveBesideTable(true);
-
+        pods.writesThrough = true;
         assertThat(pods.awaitServing(pods.begin(), Duration.ofSeconds(50)).get("k"))
                 .isEqualTo("only outside");
     }
 
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false"})
-    void shouldContinueFromAnArchiveThatIsAheadOfARestoredDatabase(boolean wasClosed, boolean hasSnapshot) {
+    void shouldContinueFromAnArchiveThatIsAheadOfARestoredDatabase(boolean wasClosed, boolean hasSnapshot)
+            throws DatabaseException {
         pods.settings = builder -> builder.archive(outside());
         Pod first = pods.start(1).get(0);
         first.put("k", "before the backup");
@@ -174,6 +160,7 @@ class GuaranteesTest {
         pods.pass(5);
         pods.all.forEach(pod -> pod.process.kill());
         pods.database.restore(backup);
+        pods.emptyTable();
 
         for (Pod next : List.of(pods.begin(), pods.begin())) {
             assertThat(pods.awaitServing(next, Duration.ofSeconds(55)).get("k")).isEqualTo("in a later epoch");
@@ -183,11 +170,14 @@ class GuaranteesTest {
     }
 
     @Test
-    void shouldRefuseToWriteThroughWithoutTheTable() {
-        pods.settings = builder -> builder.archive(outside()).writeThrough(STATE);
-
-        assertThatThrownBy(pods::begin).hasMessageContainingAll("writeThrough needs", "backup", "archiveBesideTable");
+    void shouldRefuseSettingsThatCannotHold() {
+        assertThatThrownBy(() -> HaNode.builder().archiveBesideTable(false))
+                .hasMessageContainingAll("no archive can replace", "remove the setting");
+        pods.settings = builder -> builder.writeThrough(false).quickRestart(true);
+        assertThatThrownBy(pods::begin).hasMessageContainingAll("quickRestart", "no group writes through");
         assertThatThrownBy(HaNode.builder(NodeId.of("a")).writeThrough(true)::validate)
                 .hasMessageContainingAll("writeThrough", "remove the setting");
+        assertThatThrownBy(HaNode.builder(NodeId.of("a")).quickRestart(true)::validate)
+                .hasMessageContainingAll("quickRestart", "remove the setting");
     }
 }

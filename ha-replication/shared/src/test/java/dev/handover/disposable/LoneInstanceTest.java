@@ -167,6 +167,7 @@ class LoneInstanceTest {
 
     @Test
     void shouldNotAskTheDatabaseWhileItHasAPartner() {
+        pods.writesThrough = false;
         Pod pod = pods.start(2).get(0);
         pods.pass(3);
         pods.database.stop();
@@ -187,7 +188,7 @@ class LoneInstanceTest {
         pods.pass(4);
 
         assertThat(waiting).isNotDone();
-        assertThat(pod.status(STATE).stalled()).contains("only instance", ArchiveTable.NAME);
+        assertThat(pod.status(STATE).stalled()).contains("must be stored", ArchiveTable.NAME);
         assertThatThrownBy(() -> count(pod)).hasCauseInstanceOf(OverloadedException.class);
         assertThat(pod.get("k")).as("reads go on").isNull();
         assertThat(pod.status(JOB).stalled()).isNull();

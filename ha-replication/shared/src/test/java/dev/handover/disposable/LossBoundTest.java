@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** The archive fails while the database answers. What can be lost is bounded (D6), and no loss is silent. */
+/** Without write-through, the archive fails while the database answers. What can be lost is bounded (D6), and no loss is silent. */
 @Tag(Tier.SLOW)
 class LossBoundTest {
     private final Pods pods = new Pods();
@@ -40,6 +40,7 @@ class LossBoundTest {
 
     @BeforeEach
     void listen() {
+        pods.writesThrough = false;
         log.start();
         logger.addAppender(log);
     }
@@ -90,7 +91,9 @@ class LossBoundTest {
         }
         pods.pass(1);
         assertThat(stalls(two)).singleElement().asString().contains("refuses commands", "handover_archive");
-        assertThat(two.get(0).status(STATE).epoch()).as("one transfer").isEqualTo(epoch + 1);
+        assertThat(two.get(0).status(STATE).epoch())
+                .as("no member could do better")
+                .isEqualTo(epoch);
         assertThat(two.get(0).call(() -> two.get(0).node.leadership(JOB.value()).confirmed(Duration.ofSeconds(1))))
                 .isNotNull();
 
@@ -103,13 +106,13 @@ class LossBoundTest {
 
     @Test
     void shouldGiveANewInstanceNoFurtherTime() {
-        pods.hasOtherArchive = true;
-        Pod old = pods.start(1).get(0);
+        List<Pod> old = pods.start(2);
         pods.pass(5);
         pods.database.lock(ArchiveTable.NAME, any -> true);
-        writeFor(old, 28);
-        Pod next = pods.start(1).get(0);
-        old.stop();
+        writeFor(old.get(0), 28);
+
+        Pod next = pods.start(2).get(0);
+        old.forEach(Pod::stop);
         pods.pass(3);
 
         assertThatThrownBy(() -> next.put("k", "refused")).hasCauseInstanceOf(OverloadedException.class);
@@ -119,7 +122,6 @@ class LossBoundTest {
     @ParameterizedTest
     @ValueSource(ints = {20, 50, 100, 200, 400})
     void shouldGiveANewStandbyNoFurtherTime(int microsPerTurn) {
-        pods.hasOtherArchive = true;
         List<Pod> old = pods.start(3);
         pods.pass(5);
         pods.database.lock(ArchiveTable.NAME, any -> true);
@@ -132,6 +134,7 @@ class LossBoundTest {
             return next.status(STATE).role() == Role.STANDBY;
         });
         next.process.resume();
+        pods.begin(); // so that it is never alone
         old.forEach(Pod::stop);
         pods.pass(5);
 
@@ -173,15 +176,15 @@ class LossBoundTest {
 
     @Test
     void shouldNameWhatIsLostAndWhyWhenTheLastInstanceStops() {
-        pods.hasOtherArchive = true;
-        Pod only = pods.start(1).get(0);
+        List<Pod> two = pods.start(2);
         pods.pass(2);
         pods.database.refuseLargeObjects("error 1093");
         byte[] noise = new byte[500_000];
         new Random(1).nextBytes(noise);
-        only.put("k", Base64.getEncoder().encodeToString(noise));
+        two.get(0).put("k", Base64.getEncoder().encodeToString(noise));
 
-        only.stop();
+        two.get(1).stop();
+        two.get(0).stop();
 
         assertThat(errors())
                 .anySatisfy(line -> assertThat(line).contains("stops with acknowledged changes", "lost", "error 1093"));

@@ -11,17 +11,18 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Role;
 import dev.handover.Tier;
-import dev.handover.archive.ArchiveStore;
-import dev.handover.archive.internal.store.FileArchiveStore;
+import dev.handover.archive.internal.database.ArchiveTable;
 import dev.handover.disposable.Pods.Pod;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.database.internal.DatabaseException;
+import dev.handover.replication.database.internal.Row;
 import dev.handover.shared.SharedState;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
@@ -128,13 +129,15 @@ class OrderlyEndTest {
     }
 
     @Test
-    void shouldRunTheElectionAndRefuseTheStateIfTheArchiveIsAnother() {
+    void shouldRunTheElectionAndRefuseTheStateIfTheTableHasLostIt() throws DatabaseException {
         Pod first = pods.start(1).get(0);
         first.put("k", "v");
         long epoch = first.status(JOB).epoch();
         first.stop();
 
-        pods.settings = builder -> builder.archive(emptyArchive());
+        Map<String, Row> table = pods.database.table(ArchiveTable.NAME, "shop");
+        Map<String, Row> rows = Map.copyOf(table);
+        table.clear();
         Pod next = pods.begin();
         pods.await(Duration.ofSeconds(3), "the election", () -> next.serves(JOB));
 
@@ -146,17 +149,8 @@ class OrderlyEndTest {
         assertFalse(next.serves(STATE));
 
         next.stop();
-        pods.settings = builder -> {};
+        table.putAll(rows);
         assertEquals("v", pods.start(1).get(0).get("k"));
-    }
-
-    private ArchiveStore emptyArchive() {
-        try {
-            Path disk = pods.all.get(pods.all.size() - 1).temporary;
-            return FileArchiveStore.open(Files.createDirectory(disk.resolveSibling("archive")));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     @Test

@@ -2,25 +2,27 @@ package dev.handover.disposable;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.Role;
-import dev.handover.archive.ArchiveSettings;
-import dev.handover.archive.internal.database.DatabaseArchiveStore;
-import dev.handover.archive.internal.store.NewestStateStore;
+import dev.handover.archive.internal.database.ArchiveTable;
 import dev.handover.event.HaEvent;
-import dev.handover.internal.Environment;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
+import dev.handover.replication.database.internal.DatabaseException;
+import dev.handover.replication.database.internal.Row;
+import dev.handover.replication.database.internal.StoreTable;
+import dev.handover.replication.register.internal.Ballot;
+import dev.handover.replication.register.internal.GroupRecord;
+import dev.handover.replication.register.internal.Register;
 import dev.handover.shared.SharedState;
 import dev.handover.testkit.internal.SimulatedProcess;
 import dev.handover.testkit.internal.Simulator;
 import dev.handover.testkit.internal.database.SimulatedDatabase;
 import dev.handover.testkit.internal.files.SimulatedDisk;
 import dev.handover.testkit.internal.network.SimulatedNetwork;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,8 +46,8 @@ final class Pods implements AutoCloseable {
     /** Whether an instance waits for its shared state before it joins the election. */
     boolean joinsInTurn;
 
-    /** Whether the nodes take their archive for one outside the database, so that a lone one does not write through. */
-    boolean hasOtherArchive;
+    /** False for the setting with which a kill of all instances loses writes. */
+    boolean writesThrough = true;
 
     Consumer<HaNode.Builder> settings = builder -> {};
 
@@ -57,48 +59,6 @@ final class Pods implements AutoCloseable {
         simulator = new Simulator(seed);
         database = new SimulatedDatabase(simulator);
         network = new SimulatedNetwork(simulator, NETWORK_DELAY);
-    }
-
-    private record OtherArchive(DatabaseArchiveStore table) implements NewestStateStore, Environment.Holder {
-        @Override
-        public boolean putIfAbsent(String name, InputStream content) throws IOException {
-            return table.putIfAbsent(name, content);
-        }
-
-        @Override
-        public InputStream get(String name) throws IOException {
-            return table.get(name);
-        }
-
-        @Override
-        public Page list(String prefix, String after) throws IOException {
-            return table.list(prefix, after);
-        }
-
-        @Override
-        public void delete(String name) throws IOException {
-            table.delete(name);
-        }
-
-        @Override
-        public void removeAbandoned() throws IOException {
-            table.removeAbandoned();
-        }
-
-        @Override
-        public String location() {
-            return table.location();
-        }
-
-        @Override
-        public Environment environment() {
-            return table.environment();
-        }
-
-        @Override
-        public void close() {
-            table.close();
-        }
     }
 
     final class Pod {
@@ -188,9 +148,8 @@ final class Pods implements AutoCloseable {
                     .database(database.dataSource(pod.process), "shop")
                     .transport(network.transport(pod.process, pod.host, 7101))
                     .temporaryDirectory(pod.temporary);
-            if (hasOtherArchive) {
-                builder.archive(ArchiveSettings.of(
-                        new OtherArchive(new DatabaseArchiveStore(database.dataSource(pod.process), "shop"))));
+            if (!writesThrough) {
+                builder.writeThrough(false);
             }
             settings.accept(builder);
             pod.node = builder.start();
@@ -217,6 +176,27 @@ final class Pods implements AutoCloseable {
             started.add(awaitServing(begin(), Duration.ofSeconds(3)));
         }
         return started;
+    }
+
+    Configuration stored(GroupId group) {
+        try {
+            Row row = database.table(StoreTable.NAME, "shop").get(GroupRecord.name(group));
+            return GroupRecord.configuration(
+                            new Register(Ballot.NONE, Ballot.NONE.process(), row.stamp(), row.version(), row.content()))
+                    .configuration();
+        } catch (DatabaseException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** Kills all instances at once. */
+    void killAll() {
+        all.stream().filter(pod -> pod.process.isAlive()).forEach(pod -> pod.process.kill());
+    }
+
+    /** Deletes the archive's rows, as if the instances so far had had another archive in place of the table. */
+    void emptyTable() throws DatabaseException {
+        database.table(ArchiveTable.NAME, "shop").clear();
     }
 
     Pod awaitServing(Pod pod, Duration limit) {

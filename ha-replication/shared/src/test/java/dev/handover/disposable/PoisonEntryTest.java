@@ -118,21 +118,22 @@ class PoisonEntryTest {
 
     @Test
     void shouldGiveTheIndexOfASkippedEntryToAnotherIfItWasNotArchived() throws Exception {
-        pods.hasOtherArchive = true;
+        pods.writesThrough = false;
         Summing first = serving(13, Duration.ofSeconds(3));
+        serving(13, Duration.ofSeconds(3));
         first.add("1");
         pods.pass(3);
-        pods.database.cut(first.pod.process);
+        pods.all.forEach(pod -> pods.database.cut(pod.process));
         first.log.submit(bytes("13"));
         fault(first);
-        first.pod.process.kill();
+        pods.killAll();
+
         skip(first.log.status().appliedIndex() + 1, stored().epoch());
 
         Summing next = serving(13, RESTART);
         assertThat(next.add("2")).isEqualTo(3);
         Summing another = serving(13, Duration.ofSeconds(3));
         pods.pass(3);
-
         assertThat(next.log.status().fault()).isNull();
         assertThat(another.add("0")).isEqualTo(3);
     }

@@ -13,12 +13,7 @@ import dev.handover.disposable.Pods.Pod;
 import dev.handover.event.HaEvent;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.ReplicatedLog;
-import dev.handover.replication.database.internal.DatabaseException;
-import dev.handover.replication.database.internal.Row;
 import dev.handover.replication.database.internal.StoreTable;
-import dev.handover.replication.register.internal.Ballot;
-import dev.handover.replication.register.internal.GroupRecord;
-import dev.handover.replication.register.internal.Register;
 import dev.handover.shared.SharedState;
 import dev.handover.testkit.internal.database.SimulatedDatabase;
 import java.time.Duration;
@@ -43,13 +38,13 @@ class ReturnToServiceTest {
         pods.close();
     }
 
-    /** Leaves a value in the group {@code shared}, whose only instance is killed. The next one has the long wait. */
+    /** Leaves a value in the group {@code shared}, whose instances are killed. The next one has the long wait. */
     private void killAfterAWrite() {
-        pods.hasOtherArchive = true;
-        Pod old = pods.start(1).get(0);
-        old.call(() -> SharedState.join(old.node).map("m").putIfAbsent("k", "v"));
+        for (Pod old : pods.start(2)) {
+            old.call(() -> SharedState.join(old.node).map("m").putIfAbsent("k", "v"));
+        }
         pods.pass(2);
-        old.process.kill();
+        pods.killAll();
     }
 
     @Test
@@ -87,7 +82,7 @@ class ReturnToServiceTest {
     void shouldRestartOnADatabaseThatKeepsStalling(long seed) {
         pods.close();
         pods = new Pods(seed);
-        pods.hasOtherArchive = seed == 1;
+        pods.writesThrough = seed != 1;
         pods.start(2).forEach(old -> old.process.kill());
         Pod next = pods.begin();
         var random = pods.simulator.newRandom();
@@ -103,18 +98,21 @@ class ReturnToServiceTest {
 
     @Test
     void shouldAnnounceARestartWhoseAnswerWasLostBeforeFurtherAttempts() {
-        pods.hasOtherArchive = true;
+        pods.writesThrough = false;
         pods.settings = builder -> builder.storeLease(Duration.ofSeconds(5));
-        pods.start(1).get(0).process.kill();
+        pods.start(2);
+        pods.killAll();
         Pod next = pods.begin();
         pods.database.afterStatement(() -> {
-            if (storedReason().startsWith("restarted")) {
+            if (pods.stored(STATE).reason().startsWith("restarted")) {
                 pods.database.afterStatement(() -> {});
                 pods.database.lock(StoreTable.NAME, any -> true);
                 pods.database.loseAnswers(1);
             }
         });
-        pods.await(Duration.ofSeconds(25), "the restart", () -> storedReason().startsWith("restarted"));
+        pods.await(Duration.ofSeconds(25), "the restart", () -> pods.stored(STATE)
+                .reason()
+                .startsWith("restarted"));
         pods.database.loseAnswers(0);
         pods.pass(15);
         assertThat(pods.restarts).isEmpty();
@@ -123,18 +121,6 @@ class ReturnToServiceTest {
 
         pods.awaitServing(next, Duration.ofSeconds(10));
         assertThat(pods.restarts).extracting(HaEvent::group).containsExactly(STATE);
-    }
-
-    private String storedReason() {
-        try {
-            Row row = pods.database.table(StoreTable.NAME, "shop").get(GroupRecord.name(STATE));
-            return GroupRecord.configuration(
-                            new Register(Ballot.NONE, Ballot.NONE.process(), row.stamp(), row.version(), row.content()))
-                    .configuration()
-                    .reason();
-        } catch (DatabaseException e) {
-            throw new AssertionError(e);
-        }
     }
 
     @Test
@@ -188,6 +174,7 @@ class ReturnToServiceTest {
 
     @Test
     void shouldWriteOnWhileAFollowerStopsDuringAnOutage() {
+        pods.writesThrough = false;
         List<Pod> three = pods.start(3);
         pods.pass(3);
         pods.database.stop();

@@ -57,6 +57,7 @@ class RoundTripsTest {
     @ParameterizedTest
     @CsvSource({"2, 1.35", "3, 1.75"})
     void shouldAnswerAFollowersWriteBeforeTheLeaderDoes(int instances, double most) {
+        pods.writesThrough = false;
         Pod follower = startApart(instances).get(1);
 
         assertThat(roundTrips(() -> follower.put("k", "v"))).isBetween(0.9, most);

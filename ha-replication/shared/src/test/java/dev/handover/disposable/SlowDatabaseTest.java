@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,11 @@ class SlowDatabaseTest {
     private final Pods pods = new Pods();
     /** When each number of the counter was acknowledged. */
     private final NavigableMap<Long, Long> counted = new TreeMap<>();
+
+    @BeforeEach
+    void acknowledgeFromMemory() {
+        pods.writesThrough = false;
+    }
 
     @AfterEach
     void end() {
@@ -68,10 +74,6 @@ class SlowDatabaseTest {
         return pods.start(2);
     }
 
-    private void killAll() {
-        pods.all.stream().filter(pod -> pod.process.isAlive()).forEach(pod -> pod.process.kill());
-    }
-
     private Pod next() {
         Pod pod = pods.begin();
         pods.await(Duration.ofSeconds(70), "the next one serves", () -> pod.serves(STATE));
@@ -98,7 +100,7 @@ class SlowDatabaseTest {
         Pod first = pods.start(2).get(0);
         load(first);
         pods.pass(3);
-        killAll();
+        pods.killAll();
         pods.settings = builder -> builder.snapshotBytes(withSnapshot ? 7 << 20 : 64 << 20);
         pods.database.bandwidth(BYTES_PER_SECOND);
     }
@@ -108,7 +110,7 @@ class SlowDatabaseTest {
         Pod follower = slowPair().get(1);
         load(follower);
         countFor(follower, 3);
-        killAll();
+        pods.killAll();
 
         assertThat(lostOn(next())).isLessThan(LAST_SECONDS);
     }
@@ -131,7 +133,7 @@ class SlowDatabaseTest {
         load(two.get(0));
         two.get(1).process.kill();
         countFor(two.get(0), 3);
-        killAll();
+        pods.killAll();
 
         assertThat(lostOn(next())).isZero();
         assertThat(pods.restarts).isEmpty();
@@ -140,9 +142,9 @@ class SlowDatabaseTest {
     @Test
     @Tag(Tier.SYSTEM)
     void shouldLoseNothingOfABulkLoadThatIsWrittenThrough() {
-        pods.settings = builder -> builder.writeThrough(true);
+        pods.writesThrough = true;
         load(slowPair().get(1));
-        killAll();
+        pods.killAll();
 
         assertThat(lostOn(next())).isZero();
     }
@@ -168,7 +170,7 @@ class SlowDatabaseTest {
                 .hasSizeBetween(10, 15);
         calls.forEach(pods.simulator.world()::join);
         pods.pass(3);
-        killAll();
+        pods.killAll();
 
         Pod next = next();
         assertThat(acknowledged).isNotEmpty().allMatch(i -> document(i).equals(next.get("d" + i)));
@@ -210,7 +212,7 @@ class SlowDatabaseTest {
             assertThat(pods.timeOf(() -> countFor(leader, 5)))
                     .as("no write waits for the copy")
                     .isLessThan(Duration.ofSeconds(6));
-            killAll();
+            pods.killAll();
         }
         Pod last = next();
         assertThat(lostOn(last)).isLessThan(LAST_SECONDS);
@@ -232,7 +234,7 @@ class SlowDatabaseTest {
         if (!isKilled) {
             only.stop();
         }
-        killAll();
+        pods.killAll();
 
         assertThat(lostOn(next())).isZero();
         assertThat(pods.restarts).hasSize(1);

@@ -110,14 +110,8 @@ class SplitNetworkTest {
     }
 
     @Test
-    void shouldKeepAStateThatItDoesNotWriteThrough() {
-        pods.hasOtherArchive = true;
-
-        assertKeepsServing(split(1, 2).get(0), 70);
-    }
-
-    @Test
     void shouldStayWhileTheTableLacksItsEntries() {
+        pods.writesThrough = false;
         List<Pod> all = pods.start(3);
         cut(all.get(0), all.get(1));
         pods.pass(20);

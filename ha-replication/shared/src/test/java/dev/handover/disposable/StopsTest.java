@@ -77,6 +77,7 @@ class StopsTest {
     void shouldLoseNoWriteOnceTheStopsAreKnown(long seed) {
         pods.close();
         pods = new Pods(seed);
+        pods.writesThrough = seed % 4 != 0;
         Random random = new Random(seed * 0x9E3779B97F4A7C15L);
         List<Pod> all = new ArrayList<>(pods.start(1 + random.nextInt(4)));
         Collections.shuffle(all, random);
@@ -100,7 +101,7 @@ class StopsTest {
         pods.await(ofSeconds(areKnown ? 8 : 60), "the state returns after " + stops, () -> next.serves(STATE));
         assertThat(failures).as("before a kill, in %s", stops).isEmpty();
         assertThat(acknowledged).as(stops.toString()).doesNotHaveDuplicates();
-        if (areKnown) {
+        if (areKnown || pods.writesThrough) {
             assertNothingIsLost(next, stops.toString());
         }
     }
@@ -134,6 +135,7 @@ class StopsTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void shouldNotWriteThroughWhileTwoMembersStay(int stopping) {
+        pods.writesThrough = false;
         List<Pod> three = pods.start(3);
         pods.database.latency(Duration.ofMillis(50), Duration.ofMillis(50));
         begin(three.get(stopping), Run.LONG);
@@ -166,6 +168,7 @@ class StopsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldKeepAStoppingMemberWhileTheDatabaseIsAway(boolean isOnlyTheTable) {
+        pods.writesThrough = false;
         List<Pod> two = pods.start(2);
         two.forEach(pod -> begin(pod, Run.LONG));
         if (isOnlyTheTable) {
@@ -223,10 +226,9 @@ class StopsTest {
                 .containsExactly(next.status(STATE).self());
     }
 
-    /** With write-through, the stopping instance is still a member of both groups, and would object for ever. */
+    /** The stopping instance is still a member of the election, and would object for ever. */
     @Test
     void shouldLetANewInstanceInAfterTheLeaderOfAStoppingMemberWasKilled() {
-        pods.settings = builder -> builder.writeThrough(true);
         List<Pod> two = pods.start(2);
         Pod stopping = two.get(1);
         List<Leadership> seen = new ArrayList<>();
@@ -247,7 +249,6 @@ class StopsTest {
 
     @Test
     void shouldLetAMemberThatStaysTakeOverBeforeOneThatStops() {
-        pods.settings = builder -> builder.writeThrough(true);
         List<Pod> three = pods.start(3);
         Pod stopping = three.get(1);
         List<HaEvent> proposals = new ArrayList<>();
@@ -266,16 +267,39 @@ class StopsTest {
     }
 
     @Test
-    void shouldNotReopenTheGroupsThatALeaderHasClosed() {
-        pods.settings = builder -> builder.writeThrough(true);
+    void shouldKeepTheStateForAStoppingInstanceAndNotReopenTheElection() {
         List<Pod> two = pods.start(2);
         Pod stopping = two.get(1);
         write(stopping.call(() -> stopping.node.prepareClose(ofSeconds(5))), two.get(0));
+
         two.get(0).stop();
+        write(CompletableFuture.completedFuture(true), stopping);
         pods.pass(12);
         stopping.process.kill();
 
-        assertNothingIsLost(pods.awaitServing(pods.begin(), ofSeconds(1)), "the leader has closed the groups");
+        Pod next = pods.begin();
+        pods.await(ofSeconds(1), "the closed election continues", () -> next.serves(JOB));
+        assertNothingIsLost(pods.awaitServing(next, ofSeconds(5)), "the leader has closed the groups");
+    }
+
+    @Test
+    void shouldNotReopenAClosedGroupForAStandbyThatStops() {
+        pods.settings = builder -> builder.minInSync(2).replicas(2);
+        List<Pod> pair = List.of(pods.begin(), pods.begin());
+        pair.forEach(pod -> pods.awaitServing(pod, ofSeconds(3)));
+        Pod leader = pair.get(pair.get(0).status(STATE).role() == Role.LEADER ? 0 : 1);
+        pods.start(1);
+        for (Pod stopping : pods.all) {
+            if (stopping != leader) {
+                write(stopping.call(() -> stopping.node.prepareClose(ofSeconds(5))), leader);
+            }
+        }
+
+        leader.stop();
+        pods.pass(5);
+
+        Pod member = pair.get(1 - pair.indexOf(leader));
+        assertThat(member.status(STATE).configuration().reason()).doesNotStartWith("take-over");
     }
 
     private void write(CompletableFuture<?> after, Pod pod) {

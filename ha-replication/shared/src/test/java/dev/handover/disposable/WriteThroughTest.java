@@ -16,13 +16,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** With {@code writeThrough}, a leader writes through to the database beside its partners, too (L5). */
+/** A leader writes through to the database beside its partners, too (L5), here with the short lease. */
 class WriteThroughTest {
     private final Pods pods = new Pods();
 
     @BeforeEach
-    void writeThrough() {
-        pods.settings = builder -> builder.writeThrough(true);
+    void restartQuickly() {
+        pods.settings = builder -> builder.quickRestart(true);
     }
 
     @AfterEach
@@ -44,7 +44,7 @@ class WriteThroughTest {
     }
 
     @Test
-    void shouldLoseNothingAndRunJobsSoonWhenAllAreKilledAtOnce() {
+    void shouldLoseNothingWhenAllAreKilledAtOnce() {
         List<Pod> three = pods.start(3);
         three.get(1).put("k", "last");
         three.forEach(pod -> pod.process.kill());
@@ -52,7 +52,6 @@ class WriteThroughTest {
         Pod next = next();
 
         assertThat(next.get("k")).isEqualTo("last");
-        pods.awaitServing(next, Duration.ofSeconds(9));
         assertThat(pods.restarts).isEmpty();
     }
 
@@ -78,7 +77,7 @@ class WriteThroughTest {
     @Test
     void shouldNotTrustAMarkFromBeforeALeaderWithoutTheSetting() {
         Pod with = pods.start(1).get(0);
-        pods.settings = builder -> {};
+        pods.settings = builder -> builder.writeThrough(false);
         Pod without = pods.start(1).get(0);
         pods.pass(3);
         transfer(with, without);
@@ -95,10 +94,10 @@ class WriteThroughTest {
 
     @Test
     void shouldTakeEffectInARollingRestart() {
-        pods.settings = builder -> {};
+        pods.settings = builder -> builder.writeThrough(false);
         List<Pod> old = pods.start(2);
         old.get(0).put("old", "1");
-        writeThrough();
+        restartQuickly();
         List<Pod> two = pods.start(2);
         old.forEach(Pod::stop);
         pods.pass(2);
@@ -128,7 +127,7 @@ class WriteThroughTest {
         assertThatThrownBy(() -> two.get(0).put("k", "refused"))
                 .cause()
                 .isInstanceOf(OverloadedException.class)
-                .hasMessageContainingAll("writeThrough", ArchiveTable.NAME);
+                .hasMessageContainingAll("must be stored", ArchiveTable.NAME);
         assertThat(two).allMatch(pod -> pod.get("k").equals("stored"));
     }
 
@@ -157,75 +156,9 @@ class WriteThroughTest {
     }
 
     @Test
-    void shouldContinueOnAPartnerIfOnlyTheLeaderLosesTheDatabase() {
-        List<Pod> two = pods.start(2);
-        two.get(0).put("k", "before");
-        pods.database.cut(two.get(0).process);
-
-        pods.await(
-                Duration.ofSeconds(23),
-                "the partner leads",
-                () -> two.get(1).status(STATE).role() == Role.LEADER);
-
-        two.get(0).put("later", "after");
-        assertThat(two.get(1).get("k")).isEqualTo("before");
-    }
-
-    @Test
-    void shouldContinueOnAPartnerIfOnlyTheLeaderLosesItsConnectionForTheArchive() {
-        List<Pod> three = pods.start(3);
-        Pod old = three.get(0);
-        old.put("k", "before");
-        pods.database.denyArchiveConnections(old.process::equals);
-        old.begin(() -> old.shared.counter("c").add(1));
-
-        pods.await(Duration.ofSeconds(7), "it follows", () -> old.status(STATE).role() == Role.FOLLOWER);
-
-        old.put("later", "after");
-        three.forEach(pod -> pod.process.kill());
-        Pod next = next();
-        assertThat(List.of(next.get("k"), next.get("later"))).containsExactly("before", "after");
-        assertThat(next.call(() -> next.shared.counter("c").get())).isEqualTo(1);
-        assertThat(pods.restarts).isEmpty();
-    }
-
-    @Test
-    void shouldPassTheLeadershipOnIfTheNewLeaderHasNoConnectionForTheArchive() {
-        List<Pod> two = pods.start(2);
-        Pod healthy = two.get(0);
-        healthy.put("k", "before");
-        pods.pass(10); // the partner learns what is archived, so D6 has no reason to give way
-        pods.database.denyArchiveConnections(two.get(1).process::equals);
-        transfer(healthy, two.get(1));
-        pods.pass(1);
-        assertThat(two.get(1).status(STATE).role()).isEqualTo(Role.RECONCILING);
-
-        pods.await(
-                Duration.ofSeconds(6),
-                "it leads again",
-                () -> healthy.status(STATE).role() == Role.LEADER);
-
-        two.get(1).put("later", "after");
-        assertThat(List.of(healthy.get("k"), healthy.get("later"))).containsExactly("before", "after");
-    }
-
-    @Test
-    void shouldKeepItsLeaderAndReadsWhileTheTableStaysLocked() {
-        Pod leader = pods.start(2).get(0);
-        leader.put("k", "stored");
-        long epoch = leader.status(STATE).epoch();
-        pods.database.lock(ArchiveTable.NAME, any -> true);
-        leader.begin(() -> leader.shared.counter("c").add(1));
-
-        pods.pass(40);
-
-        assertThat(leader.status(STATE).epoch()).isEqualTo(epoch);
-        assertThat(leader.get("k")).isEqualTo("stored");
-    }
-
-    @Test
     void shouldApplyOnlyToTheNamedGroups() {
-        pods.settings = builder -> builder.writeThrough(STATE);
+        pods.settings =
+                builder -> builder.writeThrough(false).writeThrough(STATE).quickRestart(true);
         List<Pod> two = pods.start(2);
         two.get(0).put("k", "last");
         two.forEach(pod -> pod.process.kill());

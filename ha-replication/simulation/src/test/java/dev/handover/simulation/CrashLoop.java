@@ -16,6 +16,9 @@ final class CrashLoop implements Procedure {
     /** The wait of D4 for a group with state, by the fastest clock. */
     private static final Duration MIN_WAIT = Duration.ofSeconds(41);
 
+    /** That of L5. */
+    private static final Duration MIN_WAIT_WITHOUT_LOSS = Duration.ofSeconds(32);
+
     private static final int LIFE_MILLIS = 20_000;
     private static final int LONG_LIFE_MILLIS = 31_000;
     private static final int MAX_LIVES = 5;
@@ -28,6 +31,9 @@ final class CrashLoop implements Procedure {
     public void prepare(World world) {
         this.world = world;
         world.platform.lease = LEASE;
+        if (world.platform.writesThrough()) {
+            world.platform.writing = Platform.Writing.DEFAULT;
+        }
     }
 
     @Override
@@ -46,8 +52,9 @@ final class CrashLoop implements Procedure {
             }
             long cutNanos = cutOld();
             world.platform.histories.whenRestarted = group -> world.check(
-                    world.now() - cutNanos >= MIN_WAIT.toNanos(),
-                    () -> group + " begins a new history after " + Duration.ofNanos(world.now() - cutNanos));
+                    world.now() - cutNanos
+                            >= (world.platform.writesThrough() ? MIN_WAIT_WITHOUT_LOSS : MIN_WAIT).toNanos(),
+                    () -> group + " continues after " + Duration.ofNanos(world.now() - cutNanos));
             List<Machine> next = live(LIFE_MILLIS);
             for (int lives = 1; !haveRestartedSince(cutNanos); lives++) {
                 world.check(lives < MAX_LIVES, () -> "each new instance begins the wait again:" + world.describe());
@@ -62,7 +69,7 @@ final class CrashLoop implements Procedure {
     }
 
     private boolean haveRestartedSince(long nanos) {
-        return world.groups.stream().anyMatch(group -> world.platform.histories.hasRestartedSince(group, nanos));
+        return world.groups.stream().anyMatch(group -> world.platform.histories.hasContinuedSince(group, nanos));
     }
 
     private long cutOld() {

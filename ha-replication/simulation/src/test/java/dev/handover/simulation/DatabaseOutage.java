@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * The database is frozen or stopped. No call fails, unless the instances are disposable and it takes about as long as
- * their lease. Nothing is lost either way.
+ * their lease. If they write through, that holds for reads of shared state. Nothing is lost either way.
  */
 @SuppressWarnings("try") // periods only have to be closed
 final class DatabaseOutage implements Procedure {
@@ -40,7 +40,7 @@ final class DatabaseOutage implements Procedure {
         boolean isShort = stopsFollower || leaseMillis > MARGIN_MILLIS && world.random.nextBoolean();
         long millis = isShort ? leaseMillis - MARGIN_MILLIS : leaseMillis + world.random.nextInt(40_000);
         world.counts.add(isShort ? "short outage of the database" : "long outage of the database");
-        world.loseNoRequest(isShort || world.store == Store.DATABASE);
+        world.loseNoRequest(isShort && !world.platform.writesThrough() || world.store == Store.DATABASE);
         try (Period away = world.disturbances.begin(Kind.DATABASE, List.of())) {
             boolean freezes = world.random.nextBoolean();
             world.note("the database is " + (freezes ? "frozen" : "stopped") + " for " + millis + " ms");
@@ -49,6 +49,9 @@ final class DatabaseOutage implements Procedure {
                 stopFollower(world, Math.max(0, millis - STAY_MILLIS));
             }
             world.sleep(millis - (world.now() - began) / 1_000_000);
+            if (isShort && world.platform.writing == Platform.Writing.DEFAULT) {
+                checkReads(world);
+            }
             database.start();
             world.sleep(MARGIN_MILLIS);
         }
@@ -56,6 +59,15 @@ final class DatabaseOutage implements Procedure {
         world.machines().forEach(Machine::start);
         world.awaitInSync();
         world.platform.histories.checkNoneSince(began, "an outage of the database");
+    }
+
+    private static void checkReads(World world) {
+        for (Instance instance : world.running()) {
+            if (world.groups.contains(Instance.SHARED) && instance.runs()) {
+                world.counts.add("read during an outage");
+                instance.shared.map("ledger").get("any");
+            }
+        }
     }
 
     /** Begins the orderly stop of an instance that leads no group, if there is one. */

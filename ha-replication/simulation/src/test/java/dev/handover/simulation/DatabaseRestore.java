@@ -27,12 +27,15 @@ final class DatabaseRestore implements Procedure {
         // Without instances, only the wall clock says which tokens were given.
         boolean mayKill = !world.disturbances.any(Kind.WALL_CLOCK, 0, world.now());
         long lostFrom = Long.MAX_VALUE;
+        boolean isUnnoticed = false;
         try (Period silence = world.disturbances.begin(Kind.SILENCE, world.machines());
                 Period away = world.disturbances.begin(Kind.DATABASE, List.of())) {
             if (mayKill && world.random.nextInt(4) == 0) {
                 world.counts.add("restore without instances");
                 lostFrom = backedUp;
                 killAllAnd(() -> world.platform.restore(backup));
+                world.disturbances.begin(Kind.LOSS, world.machines()).close();
+                isUnnoticed = world.platform.writesThrough();
             } else if (world.random.nextInt(3) == 0) {
                 world.counts.add("restore that some instances miss");
                 lostFrom = 0; // a copy that is not reached does not count, so only the announcement limits the loss
@@ -44,13 +47,17 @@ final class DatabaseRestore implements Procedure {
             }
             world.awaitInSync();
         }
-        checkLossFrom(lostFrom);
+        if (isUnnoticed) { // like any table, the state is exactly that of the backup
+            world.ledger.checkLoss(write -> write.acknowledgedNanos() > backedUp, write -> false);
+        } else {
+            checkLossFrom(lostFrom);
+        }
         if (world.random.nextBoolean()) {
             world.sleep(Outages.ARCHIVE_RECOVERY_MILLIS);
             long killed = world.now();
             killAllAnd(() -> {});
             world.awaitInSync();
-            checkLossFrom(killed);
+            checkLossFrom(world.platform.writesThrough() ? Long.MAX_VALUE : killed);
         }
     }
 

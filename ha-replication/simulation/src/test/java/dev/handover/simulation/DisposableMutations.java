@@ -71,12 +71,7 @@ final class DisposableMutations {
                     "LossBound",
                     "replica.news().reportedRole()",
                     "replica.standing().role()"),
-            NodeMutation.of(
-                    "d6-leader-stays",
-                    StuckArchive.class,
-                    "LossBound",
-                    "giveWay(nowNanos, nowNanos - heldSinceNanos);",
-                    ""),
+            NodeMutation.of("d6-leader-stays", StuckArchive.class, "LossBound", "giveWay(nowNanos);", ""),
             NodeMutation.of(
                     "d7-no-check", UnseenRemoval.class, "disposable/StoreLeaseRenewal", "rollback.begin();", ""),
             NodeMutation.of(
@@ -167,6 +162,14 @@ final class DisposableMutations {
                     "WriteThroughRows",
                     "WriteThroughIds.unbrokenSince(stored)",
                     "stored.epoch()"),
+            NodeMutation.of(
+                    "l5-no-wait-for-the-long-lease",
+                    WrittenThrough.class,
+                    "Guarantees",
+                    "withDrift(storeLeaseNanos) + readTrustNanos(readLeaseNanos);",
+                    "storeLeaseNanos / 2;"),
+            NodeMutation.of(
+                    "l7-leader-stays", LostDatabase.class, "RowWriter", "if (table.canStore()) {", "if (false) {"),
             NodeMutation.of(
                     "r31-leader-stays",
                     LostDatabase.class,

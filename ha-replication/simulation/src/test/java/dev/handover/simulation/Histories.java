@@ -49,9 +49,10 @@ final class Histories {
     private final SimulatedDatabase database;
     private final Map<GroupId, Row> rows = new TreeMap<>();
     private final Map<GroupId, Configuration> stored = new TreeMap<>();
+    private final Map<GroupId, Long> continuedNanos = new TreeMap<>();
     private final List<Restart> restarts = new ArrayList<>();
 
-    /** Runs before the statement that has begun a new history is answered. */
+    /** Runs before the statement that has replaced all members is answered. */
     Consumer<GroupId> whenRestarted = group -> {};
 
     /** Whether instances have started from a restored database, and could not ask their archive yet (D9). */
@@ -100,13 +101,18 @@ final class Histories {
 
     private void changed(GroupId group, Configuration before, Configuration now) {
         if (before.lineage().equals(now.lineage()) && now.reason().equals(DisposableGroup.TAKEN_OVER)) {
-            world.counts.add("a lone leader is replaced");
+            world.counts.add("a group continues from the database");
+            continuedNanos.put(group, world.now());
+            whenRestarted.accept(group);
         }
         if (before.lineage().equals(now.lineage()) || Succession.replaces(now.lineage(), before.lineage())) {
             return; // the latter is an operator's recovery
         }
         world.note("new history of " + group + ": " + now);
         world.counts.add("new history");
+        if (world.platform.losesNothing()) {
+            world.simulator.fail(group + " begins a new history, although all its leaders have written through", null);
+        }
         Restart restart = new Restart(group, now, world.now());
         restarts.add(restart);
         whenRestarted.accept(group);
@@ -178,6 +184,11 @@ final class Histories {
 
     boolean hasRestartedSince(GroupId group, long nanos) {
         return restarts.stream().anyMatch(restart -> restart.group.equals(group) && restart.nanos >= nanos);
+    }
+
+    /** Returns whether all members were replaced, with or without a new history. */
+    boolean hasContinuedSince(GroupId group, long nanos) {
+        return hasRestartedSince(group, nanos) || continuedNanos.getOrDefault(group, -1L) >= nanos;
     }
 
     /** Checks that no group has begun a new history since this time. */

@@ -70,7 +70,9 @@ final class ImpatientCallers implements Procedure {
                     () -> "all instances have joined:" + world.describe(),
                     () -> world.running().size() == world.machines().size());
             world.platform.start = null;
-            world.platform.histories.checkLastIsAnnounced(Instance.SHARED);
+            if (!world.platform.writesThrough()) {
+                world.platform.histories.checkLastIsAnnounced(Instance.SHARED);
+            }
             world.awaitService(world.platform.restartTime(), "all have joined"); // other groups began their wait later
             world.awaitInSync();
         }

@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * Members are killed at once. If one is left, nothing is lost. Otherwise the standbys or new instances continue, and
- * only the last moments are lost, also just after a replacement.
+ * without write-through only the last moments are lost, also just after a replacement.
  */
 @SuppressWarnings("try") // periods only have to be closed
 final class KilledMembers implements Procedure {
@@ -79,7 +79,7 @@ final class KilledMembers implements Procedure {
         } else {
             long until = world.now()
                     + World.RECOVERY.plus(world.platform.restartTime()).toNanos();
-            while (!world.platform.histories.hasRestartedSince(group, sinceNanos) && world.now() < until) {
+            while (!world.platform.histories.hasContinuedSince(group, sinceNanos) && world.now() < until) {
                 world.sleep(10);
             }
             world.sleep(world.random.nextInt(Plan.pick(world.random, List.of(5, 300, 2000))));

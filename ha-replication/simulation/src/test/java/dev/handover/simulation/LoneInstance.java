@@ -25,7 +25,6 @@ final class LoneInstance implements Procedure {
     @Override
     public void prepare(World world) {
         world.leadingSite().settings.add(builder -> builder.minInSync(1));
-        world.platform.mayUseVolume = false;
     }
 
     @Override

@@ -18,13 +18,21 @@ final class Platform {
 
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
 
+    /** How disposable instances keep their writes. */
+    enum Writing {
+        DEFAULT,
+        QUICK_RESTART,
+        /** Only here may a kill lose writes. Procedures that mix the settings choose it, too. */
+        FROM_MEMORY
+    }
+
     final SimulatedDatabase database;
     final Histories histories;
     Duration lease;
     /** How new instances join the shared state; null for those that do not wait. */
     ImpatientCallers.Start start;
-    /** Whether the archive may be outside the database. */
-    boolean mayUseVolume = true;
+
+    Writing writing;
     /** Whether monotonic clocks drift so much that times to live and limits promise nothing. */
     final boolean drifts;
 
@@ -32,7 +40,9 @@ final class Platform {
     private int added;
     private long restoredNanos = -1;
 
-    Platform(World world) {
+    Platform(World world, long seed) {
+        writing = List.of(Writing.DEFAULT, Writing.FROM_MEMORY, Writing.DEFAULT, Writing.QUICK_RESTART, Writing.DEFAULT)
+                .get(Math.floorMod(seed, 5));
         this.world = world;
         database = new SimulatedDatabase(world.simulator);
         histories = new Histories(world, database);
@@ -40,16 +50,25 @@ final class Platform {
         drifts = world.store == Store.DISPOSABLE && world.random.nextInt(3) == 0;
     }
 
-    /** Gives some worlds an archive outside the database or a slow one, and begins the liveness checks. */
+    /** Gives some worlds a further archive or a slow database, and begins the liveness checks. */
     void start() {
-        if (world.store == Store.DISPOSABLE && world.random.nextInt(6) == 0 && mayUseVolume) {
+        if (world.store == Store.DISPOSABLE && world.random.nextInt(6) == 0) {
             world.note("the archive is on a volume");
             world.leadingSite().archive = new ArchiveVolume(world);
         }
         if (world.store == Store.DISPOSABLE && world.plan.frequentSnapshots()) {
             database.bandwidth(2_000_000);
         }
-        world.note("lease " + lease + (drifts ? ", clocks drift" : ""));
+        if (world.store == Store.DISPOSABLE && writing != Writing.DEFAULT) {
+            world.leadingSite()
+                    .settings
+                    .add(
+                            0,
+                            writing == Writing.QUICK_RESTART
+                                    ? builder -> builder.quickRestart(true)
+                                    : builder -> builder.writeThrough(false));
+        }
+        world.note(writing + ", lease " + lease + (drifts ? ", clocks drift" : ""));
         world.simulator.world().timers().every(2, TimeUnit.SECONDS, () -> world.running().stream()
                 .filter(instance -> !instance.machine.mayFail && !instance.process.isPaused())
                 .filter(instance -> instance.statuses().stream().anyMatch(status -> status.fault() != null))
@@ -141,6 +160,15 @@ final class Platform {
         histories.restored();
         restoredNanos = world.now();
         database.start();
+    }
+
+    boolean writesThrough() {
+        return world.store == Store.DISPOSABLE && writing != Writing.FROM_MEMORY;
+    }
+
+    /** Returns whether neither kills nor outages excuse a new history or a lost write. */
+    boolean losesNothing() {
+        return writesThrough() && !wasRestoredSince(0) && !world.disturbances.lossSince(0);
     }
 
     boolean wasRestoredSince(long nanos) {

@@ -12,7 +12,6 @@ final class PoisonCommand implements Procedure {
     @Override
     public void prepare(World world) {
         world.groups.add(Instance.MAILS);
-        world.leadingSite().settings.add(builder -> builder.archiveBesideTable(true));
     }
 
     @Override

@@ -18,8 +18,7 @@ final class RestoreBesideArchive implements Procedure {
     public void prepare(World world) {
         writesThrough = world.random.nextBoolean();
         world.leadingSite().archive = new ArchiveVolume(world);
-        world.leadingSite().settings.add(builder -> builder.archiveBesideTable(true)
-                .writeThrough(writesThrough));
+        world.platform.writing = writesThrough ? Platform.Writing.DEFAULT : Platform.Writing.FROM_MEMORY;
     }
 
     @Override

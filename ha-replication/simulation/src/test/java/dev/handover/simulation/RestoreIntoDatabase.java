@@ -41,8 +41,7 @@ final class RestoreIntoDatabase implements Procedure {
     public void prepare(World world) {
         boolean writesThrough = world.random.nextBoolean();
         world.leadingSite().archive = new ArchiveVolume(world);
-        world.leadingSite().settings.add(builder -> builder.archiveBesideTable(true)
-                .writeThrough(writesThrough));
+        world.platform.writing = writesThrough ? Platform.Writing.DEFAULT : Platform.Writing.FROM_MEMORY;
     }
 
     @Override
@@ -101,7 +100,6 @@ final class RestoreIntoDatabase implements Procedure {
                 .forEach(kind -> world.disturbances.begin(kind, world.machines()));
         world.machines().forEach(Machine::stop);
         restore(world, world.leadingSite().archive == null ? Source.TABLE : Source.OUTSIDE, null, false);
-        world.leadingSite().settings.add(builder -> builder.archiveBesideTable(true));
         world.platform.start = null;
         start(world);
         assertThat(numbers(world)).as("the restored state").isEqualTo(had);

@@ -77,7 +77,6 @@ final class RestoredShop {
                     .database(database.dataSource(process), "shop")
                     .storeLease(Duration.ofSeconds(5))
                     .archive(archive(process))
-                    .archiveBesideTable(true)
                     .transport(network.transport(process, name, Machine.PORT))
                     .storage(new StorageOptions(64 << 10, 0))
                     .start();

@@ -19,7 +19,6 @@ final class SplitNetwork implements Procedure {
     public void prepare(World world) {
         int copies = Math.min(2, world.plan.minInSync()); // the larger part may have only two
         world.leadingSite().settings.add(builder -> builder.minInSync(copies));
-        world.platform.mayUseVolume = false;
     }
 
     @Override

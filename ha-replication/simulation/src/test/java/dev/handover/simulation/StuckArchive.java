@@ -29,7 +29,7 @@ final class StuckArchive implements Procedure {
         Outages.prepareLogs(world);
         world.sleep(Outages.ARCHIVE_RECOVERY_MILLIS);
         world.ledger.checkLoss();
-        if (world.leadingSite().archive == null && world.random.nextInt(3) == 0) {
+        if (world.random.nextInt(3) == 0) {
             stuckForLeader();
             return;
         }
@@ -51,10 +51,7 @@ final class StuckArchive implements Procedure {
     }
 
     private void stuck(boolean stuck) {
-        ArchiveVolume volume = world.leadingSite().archive;
-        if (volume != null) {
-            volume.mounted(!stuck);
-        } else if (stuck) {
+        if (stuck) {
             world.platform.database.lock(ArchiveTable.NAME, any -> true);
         } else {
             world.platform.database.unlock(ArchiveTable.NAME);
@@ -63,13 +60,11 @@ final class StuckArchive implements Procedure {
 
     /** The new instances cannot know how old the entries are that the archive lacks. */
     private void replaceAll() {
-        if (world.leadingSite().archive == null) { // a node does not start without its volume
-            world.counts.add("instances are replaced while the archive is stuck");
-            List<Machine> old = world.machines();
-            keepBusy(world.platform.add(3));
-            world.sleep(2500);
-            world.platform.remove(old, Outages.Ending.STOP);
-        }
+        world.counts.add("instances are replaced while the archive is stuck");
+        List<Machine> old = world.machines();
+        keepBusy(world.platform.add(3));
+        world.sleep(2500);
+        world.platform.remove(old, Outages.Ending.STOP);
     }
 
     /** A busy instance handles several messages in one turn, so that it catches up and changes its role at once. */

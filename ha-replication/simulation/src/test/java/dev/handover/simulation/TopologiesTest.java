@@ -90,10 +90,10 @@ class TopologiesTest {
         return allowed().stream()
                 .filter(one -> one instanceof Topology.Disposable && one.keepsState())
                 .flatMap(topology -> Stream.of(Writes.values())
-                        .filter(writes -> writes != Writes.DISKS)
-                        // Outside the long tier, each place has one kind of reads.
+                        .filter(writes -> writes == Writes.TWO_PLACES || writes == Writes.DATABASE)
+                        // Outside the long tier, each kind of reads has one place.
                         .filter(writes -> Boolean.getBoolean("handover.test.long")
-                                || writes.ordinal() == topology.reads().ordinal() + 1)
+                                || writes.ordinal() % 2 == topology.reads().ordinal() % 2)
                         .map(writes -> Arguments.of(topology, writes)));
     }
 
@@ -116,9 +116,8 @@ class TopologiesTest {
     private record GivenGuarantees(Writes writes) implements Procedure {
         @Override
         public void prepare(World world) {
-            world.platform.mayUseVolume = false;
-            world.leadingSite().archive = writes == Writes.MEMORY ? new ArchiveVolume(world) : null;
-            world.leadingSite().settings.add(builder -> builder.writeThrough(writes == Writes.DATABASE));
+            world.platform.writing =
+                    writes == Writes.DATABASE ? Platform.Writing.DEFAULT : Platform.Writing.FROM_MEMORY;
         }
 
         @Override

@@ -93,6 +93,7 @@ class WholeNodesTest {
         };
         World world = new World(-115, silentForTheLeader, Plan::withoutFaults);
         world.platform.lease = Duration.ofSeconds(8);
+        world.platform.writing = Platform.Writing.FROM_MEMORY;
 
         assertThat(Runs.run(-115, world).failure()).isNull();
     }

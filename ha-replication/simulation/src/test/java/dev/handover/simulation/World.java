@@ -84,7 +84,7 @@ final class World implements AutoCloseable {
         plan = changes.apply(Plan.draw(random, seed));
         simulator.busy(plan.busy());
         network = new SimulatedNetwork(simulator, plan.networkDelay());
-        platform = store == Store.VOTERS ? null : new Platform(this);
+        platform = store == Store.VOTERS ? null : new Platform(this, seed);
         addSite("abcde".substring(0, 3 + plan.nodesWithoutVote()), 3);
         for (int left = 1 + random.nextInt(3); left > 0; left--) {
             Function<World, Workload> drawn = Plan.pick(random, WORKLOADS);

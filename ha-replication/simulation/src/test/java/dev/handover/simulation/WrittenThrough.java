@@ -9,18 +9,27 @@ import java.util.List;
 
 /**
  * Instances write through beside their partners (L5), and all are killed or cut off again and again. Nothing is lost,
- * and the next ones serve soon. If only some have the setting, a loss is announced.
+ * and with the short lease the next ones serve soon. If only some write through, a loss is announced.
  */
 @SuppressWarnings("try") // periods only have to be closed
 final class WrittenThrough implements Procedure {
     private World world;
     private boolean isMixed;
+    private boolean mayLose;
 
     @Override
     public void prepare(World world) {
-        isMixed = world.random.nextInt(4) == 0;
-        world.leadingSite().settings.add(builder -> builder.archiveBesideTable(true)
-                .writeThrough(!isMixed || world.random.nextBoolean()));
+        isMixed = world.random.nextInt(2) == 0;
+        if (isMixed) { // each start has another setting
+            mayLose = world.random.nextBoolean();
+            world.platform.writing = mayLose ? Platform.Writing.FROM_MEMORY : Platform.Writing.DEFAULT;
+            world.leadingSite().settings.add(builder -> {
+                int setting = world.random.nextInt(mayLose ? 3 : 2);
+                builder.writeThrough(setting < 2).quickRestart(setting == 1);
+            });
+        } else if (!world.platform.writesThrough()) {
+            world.platform.writing = Platform.Writing.QUICK_RESTART;
+        }
     }
 
     @Override
@@ -29,16 +38,13 @@ final class WrittenThrough implements Procedure {
         Outages.prepareLogs(world);
         for (int left = 3; left > 0; left--) {
             world.sleep(world.random.nextInt(2000));
-            if (!isMixed && world.random.nextInt(4) == 0) {
+            if (!mayLose && world.random.nextInt(4) == 0) {
                 cutOffAll();
             } else {
                 killAll();
             }
             world.awaitInSync();
-            world.ledger.checkLoss(write -> isMixed);
-        }
-        if (!isMixed) {
-            world.platform.histories.checkNoneSince(0, "failures of instances that write through");
+            world.ledger.checkLoss(write -> mayLose);
         }
     }
 
@@ -60,7 +66,8 @@ final class WrittenThrough implements Procedure {
             world.platform.database.unlock(ArchiveTable.NAME);
             world.platform.add(3);
             Duration soon = LoneInstance.SOON.plus(world.plan.failureTimeout().multipliedBy(4));
-            world.awaitService(isMixed ? soon.plus(world.platform.restartTime()) : soon, "all were killed");
+            boolean isQuick = !isMixed && world.platform.writing == Platform.Writing.QUICK_RESTART;
+            world.awaitService(!isQuick ? soon.plus(world.platform.restartTime()) : soon, "all were killed");
         }
     }
 
@@ -79,7 +86,7 @@ final class WrittenThrough implements Procedure {
                 }
             }
             next.forEach(Machine::start);
-            world.sleep(2000 + world.random.nextInt(8000));
+            world.sleep(2000 + world.random.nextLong(8000 + world.platform.lease.toMillis()));
             database.forEach(Runnable::run);
             world.sleep(world.random.nextInt(1500));
             network.forEach(Runnable::run);

@@ -15,7 +15,7 @@ enum Figure {
     WRITE_GAP("gap between writes, leader killed", 181),
     WAY_BACK("previous version live, after the order to go back", 56),
     LONE_RESTART("next instance serves, the only one killed", 4_800),
-    LOST_WRITES("writes lost, all instances killed", 2_000);
+    LOST_WRITES("writes lost, all instances killed", 0);
 
     static final String HEADER =
             "| in ms | median | maximum | manual | limit | LeaderLatch | |\n" + "|---|---:|---:|---:|---:|---:|---|";
@@ -36,7 +36,9 @@ enum Figure {
     }
 
     private long limitMillis() {
-        return Math.min(FACTOR * manualMillis + NOISE_MILLIS, manualMillis + TIMER_MARGIN_MILLIS);
+        return manualMillis == 0
+                ? 0
+                : Math.min(FACTOR * manualMillis + NOISE_MILLIS, manualMillis + TIMER_MARGIN_MILLIS);
     }
 
     boolean isMissedBy(List<Long> millis) {

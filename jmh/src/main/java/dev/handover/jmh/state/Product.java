@@ -16,12 +16,12 @@ enum Product {
     DISPOSABLE(
             "disposable",
             "Handover",
-            "disposable instances on PostgreSQL, and the defaults. A write is in the memory of three before its"
-                    + " answer, and in the database about a second later"),
-    WRITE_THROUGH(
-            "write-through",
-            "Handover with write-through",
-            "disposable instances with `writeThrough`. A write is in the database before its answer"),
+            "disposable instances on PostgreSQL, and the defaults. A write is in the database and in the memory"
+                    + " of three before its answer"),
+    MEMORY(
+            "memory",
+            "Handover without write-through",
+            "disposable instances with `writeThrough(false)`. A write is in the database about a second after its answer"),
     EARLIER("earlier", "Handover, earlier", "disposable instances of the release that `-Dearlier` names"),
     STANDBYS("standbys", "Handover with standbys", "disposable instances, and nine more that make no calls"),
     DISKS("disks", "Handover with disks", "three voters. A write is synced on two disks before its answer"),
@@ -96,7 +96,7 @@ enum Product {
 
     boolean isHandover() {
         return switch (this) {
-            case DISPOSABLE, WRITE_THROUGH, EARLIER, STANDBYS, DISKS, LEASES -> true;
+            case DISPOSABLE, MEMORY, EARLIER, STANDBYS, DISKS, LEASES -> true;
             default -> false;
         };
     }
@@ -115,7 +115,7 @@ enum Product {
     @Nullable
     Server startServer(int port, Path directory) throws IOException, InterruptedException {
         return switch (this) {
-            case DISPOSABLE, WRITE_THROUGH, STANDBYS, EARLIER, TABLE -> new PostgresServer(port, directory);
+            case DISPOSABLE, MEMORY, STANDBYS, EARLIER, TABLE -> new PostgresServer(port, directory);
             case REDIS, REDIS_MEMORY -> new RedisServer(port, directory, this == REDIS);
             case DISKS, LEASES, CP, IMAP, FLOOR -> null;
         };
@@ -131,7 +131,7 @@ enum Product {
     List<String> settings() {
         return switch (this) {
             case LEASES -> List.of("readLeases=PT0.5S", "followerReadLeases=true");
-            case WRITE_THROUGH -> List.of("writeThrough=true");
+            case MEMORY -> List.of("writeThrough=false");
             default -> List.of();
         };
     }
@@ -168,7 +168,7 @@ enum Product {
     /** Starts the product in this process. */
     Store open(Place place, List<String> settings) throws InterruptedException {
         return switch (this) {
-            case DISPOSABLE, WRITE_THROUGH, STANDBYS, EARLIER ->
+            case DISPOSABLE, MEMORY, STANDBYS, EARLIER ->
                 new HandoverStore(HandoverStore.disposable(place), place, settings);
             case DISKS, LEASES -> new HandoverStore(HandoverStore.voter(place), place, settings);
             case FLOOR -> new FloorStore(place);

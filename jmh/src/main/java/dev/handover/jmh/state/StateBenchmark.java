@@ -103,7 +103,7 @@ public final class StateBenchmark {
     private static @Nullable Product baseOf(Product own) {
         return switch (own) {
             case DISPOSABLE -> Product.EARLIER;
-            case WRITE_THROUGH, STANDBYS -> Product.DISPOSABLE;
+            case MEMORY, STANDBYS -> Product.DISPOSABLE;
             default -> null;
         };
     }

@@ -30,7 +30,7 @@ record StateOptions(
             and the systems take turns. The tables go to standard output, and each slice to standard error.
 
               --systems a,b    of disposable, disks, cp, imap, floor, redis-memory, table (these)
-                               and write-through, standbys, leases, redis, and earlier with -Dearlier=JAR
+                               and memory, standbys, leases, redis, and earlier with -Dearlier=JAR
               --work a,b       of put, counter, get, mixed, compute, lock, lock-own       (these)
                                and get-local, compute-own
               --instances n    of each system; disks, leases and cp need three            (3)

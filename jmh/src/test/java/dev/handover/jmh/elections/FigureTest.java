@@ -20,7 +20,7 @@ class FigureTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"LOST_WRITES, 2500, 4000", "LONE_RESTART, 6000, 7000", "JOB_SILENCE, 11000, 12000"})
+    @CsvSource({"LOST_WRITES, 0, 1", "LONE_RESTART, 6000, 7000", "JOB_SILENCE, 11000, 12000"})
     void shouldGiveATimerOnlyASmallMargin(Figure figure, long acceptedMillis, long missedMillis) {
         assertThat(figure.isMissedBy(List.of(acceptedMillis))).isFalse();
         assertThat(figure.isMissedBy(List.of(missedMillis))).isTrue();
@@ -43,8 +43,7 @@ class FigureTest {
         "ELECTION_KILL, jmh/features.md, session timeout 10 s | median TIME",
         "WRITE_GAP, README.md, as the median of the kills | TIME",
         "WAY_BACK, docs/operations/performance.md, the previous version is live again | TIME",
-        "LONE_RESTART, docs/operations/performance.md, s start | TIME",
-        "LOST_WRITES, docs/operations/losses.md, of each other | about TIME of writes"
+        "LONE_RESTART, docs/operations/performance.md, s start | TIME"
     })
     void shouldHaveTheValueOfTheManual(Figure figure, String page, String text) throws IOException {
         String time = figure.manualMillis < 1000

@@ -5,6 +5,7 @@ import static org.springframework.session.FindByIndexNameSessionRepository.PRINC
 
 import dev.handover.GroupId;
 import dev.handover.Role;
+import dev.handover.archive.ArchiveStores;
 import dev.handover.leadership.Leadership;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.GroupLeadership;
@@ -15,6 +16,7 @@ import dev.handover.shared.SharedState;
 import dev.handover.spring.cache.SharedCacheManager;
 import dev.handover.spring.internal.serialization.FilteredSerialization;
 import dev.handover.spring.session.SharedSessionRepository;
+import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +43,18 @@ final class DatabaseNode implements DatabaseInstance {
 
     DatabaseNode(DataSource database, Path directory) throws ReflectiveOperationException {
         this(HaNode.builder(), database, directory);
+    }
+
+    /** @param archive the directory of an archive, which is then the only setting; null for none */
+    DatabaseNode(DataSource database, Path directory, boolean writesThrough, Path archive)
+            throws ReflectiveOperationException, IOException {
+        this(
+                archive == null
+                        ? HaNode.builder().writeThrough(writesThrough)
+                        : HaNode.builder()
+                                .archive(ArchiveStores.open(archive.toUri().toString())),
+                database,
+                directory);
     }
 
     /** @param builder may have settings that the releases lack, and that this class therefore cannot name */

@@ -47,6 +47,14 @@ final class ReleasedLibraries implements AutoCloseable {
         return (DatabaseInstance) constructor.newInstance(database, directory);
     }
 
+    DatabaseInstance startDisposable(DataSource database, Path directory, boolean writesThrough, Path archive)
+            throws ReflectiveOperationException {
+        var constructor = classes.loadClass(DatabaseNode.class.getName())
+                .getDeclaredConstructor(DataSource.class, Path.class, boolean.class, Path.class);
+        constructor.setAccessible(true);
+        return (DatabaseInstance) constructor.newInstance(database, directory, writesThrough, archive);
+    }
+
     @Override
     public void close() throws IOException {
         classes.close();

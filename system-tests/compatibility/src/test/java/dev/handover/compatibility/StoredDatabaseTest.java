@@ -84,11 +84,11 @@ class StoredDatabaseTest {
                 running.add(earlier.call());
             }
             writeAndCheckAll();
-            replaceAll(this::today);
+            replaceAll(() -> new DatabaseNode(HaNode.builder().maxFeatureLevel(4), database, newHost()));
             replaceAll(earlier);
 
             stop();
-            running.add(today());
+            running.add(new DatabaseNode(HaNode.builder().maxFeatureLevel(4), database, newHost()));
             writeAndCheckAll();
             stop();
             running.add(earlier.call());
@@ -103,7 +103,7 @@ class StoredDatabaseTest {
         try (ReleasedLibraries released = new ReleasedLibraries()) {
             running.add(released.startDisposable(database, newHost()));
             writeAndCheckAll();
-            running.add(new DatabaseNode(HaNode.builder().writeThrough(true), database, newHost()));
+            running.add(today());
             for (int turn = 0; turn < 3; turn++) {
                 Await.until("two in sync", () -> running.stream().allMatch(one -> one.inSync() == 2));
                 running.getFirst().handOver();

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.BeforeAll;
 
 /** Runs processes of {@link LoneApplication}, with a database of PostgreSQL for each test. */
 abstract class ApplicationsOnPostgres extends Testbed {
-    static final String WRITE_THROUGH = "-D" + LoneApplication.WRITE_THROUGH + "=true";
     /** Without the mark, the wait is more than 40 s. */
     private static final long SERVES_MILLIS = 30_000;
 

@@ -68,8 +68,9 @@ class DisposableInstancesIT extends Testbed {
         network.heal();
     }
 
-    private void deploy(int count, int leaseSeconds) {
-        pods = new Deployment(network, HOSTS, logs, host -> disposable(database, leaseSeconds, directory));
+    private void deploy(int count, int leaseSeconds, String... settings) {
+        pods = new Deployment(network, HOSTS, logs, host -> disposable(database, leaseSeconds, directory)
+                .with(settings));
         pods.scaleTo(count);
     }
 
@@ -150,7 +151,7 @@ class DisposableInstancesIT extends Testbed {
     @Test
     @Tag(Tier.EXTENDED)
     void shouldReturnAfterAllWereKilled() {
-        deploy(Repetitions.of(2, 3), AWAITED_LEASE);
+        deploy(Repetitions.of(2, 3), AWAITED_LEASE, Instance.FROM_MEMORY);
         awaitTokens(System.nanoTime());
         keepRunning(Repetitions.of(2, 20));
         long killed = System.nanoTime();
@@ -168,7 +169,7 @@ class DisposableInstancesIT extends Testbed {
     @Test
     @Tag(Tier.EXTENDED)
     void shouldServeThroughShortOutagesOfTheDatabase() {
-        deploy(3, DEFAULT_LEASE);
+        deploy(3, DEFAULT_LEASE, Instance.FROM_MEMORY);
         int seconds = Repetitions.of(3, 20);
         outage(postgres::freeze, seconds, postgres::thaw);
         outage(postgres::kill, seconds, postgres::start);
@@ -240,7 +241,7 @@ class DisposableInstancesIT extends Testbed {
     @Test
     @Tag(Tier.EXTENDED)
     void shouldStopOldInstancesThatReturn() {
-        deploy(Repetitions.of(2, 3), AWAITED_LEASE);
+        deploy(Repetitions.of(2, 3), AWAITED_LEASE, Instance.FROM_MEMORY);
         awaitTokens(System.nanoTime());
         keepRunning(Repetitions.of(2, 20));
         List<Pod> old = pods.running();
@@ -273,7 +274,7 @@ class DisposableInstancesIT extends Testbed {
     @Test
     @Tag(Tier.EXTENDED)
     void shouldWriteOnFollowersAndStandbysOfManyInstances() {
-        deploy(3, DEFAULT_LEASE);
+        deploy(3, DEFAULT_LEASE, Instance.FROM_MEMORY);
         int count = Repetitions.of(4, 12);
         List<Pod> added = new ArrayList<>();
         while (pods.running().size() < count) { // JVMs that start together starve the in-sync replicas

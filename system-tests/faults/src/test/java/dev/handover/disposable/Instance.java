@@ -27,6 +27,9 @@ import java.util.stream.Collectors;
  */
 public final class Instance {
     static final String CLUSTER = "orders";
+    /** The argument that switches write-through off. */
+    static final String FROM_MEMORY = "from-memory";
+
     static final GroupId STATE = GroupId.of("state");
     static final GroupId JOB = GroupId.of("job");
     /** The system property for default time-outs in any tier. */
@@ -64,6 +67,9 @@ public final class Instance {
                 .database(pool, CLUSTER)
                 .transport(NettyTransport.listen())
                 .temporaryDirectory(Path.of(arguments[2]));
+        if (List.of(arguments).contains(FROM_MEMORY)) {
+            builder.writeThrough(false);
+        }
         long lease = Long.parseLong(arguments[1]);
         return lease == 0 ? builder : builder.storeLease(Duration.ofSeconds(lease));
     }

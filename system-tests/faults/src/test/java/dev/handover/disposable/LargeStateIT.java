@@ -37,7 +37,7 @@ class LargeStateIT extends ApplicationsOnPostgres {
     @ValueSource(booleans = {false, true})
     void shouldLoseNoMoreThanTheManualSays(boolean through) throws SQLException {
         writesThrough = through;
-        options = new String[] {"-Xmx1500m", "-D" + LoneApplication.WRITE_THROUGH + "=" + through};
+        options = new String[] {"-Xmx1500m", "-D" + LoneApplication.FROM_MEMORY + "=" + !through};
         running = new ArrayList<>(startInSync(3, options));
         rewriteState();
 
@@ -57,7 +57,7 @@ class LargeStateIT extends ApplicationsOnPostgres {
 
         drawn = loadWithPartner();
         killAtOnce(running);
-        // SlowDatabaseTest demands the manual's 2 s in simulated time, and the benchmark "figures" measures them.
+        // SlowDatabaseTest demands the manual's 2 s without write-through, in simulated time.
         checkNext("all are killed at once", drawn, LEASE_MILLIS);
 
         drawn = loadWithPartner() + killWhileTableIsLocked();

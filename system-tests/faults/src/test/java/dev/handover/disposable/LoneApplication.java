@@ -15,6 +15,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.concurrent.ExecutorService;
@@ -26,8 +27,10 @@ import java.util.concurrent.ThreadLocalRandom;
  * directory. It takes commands on stdin.
  */
 public final class LoneApplication {
-    /** The system property for that setting. */
-    static final String WRITE_THROUGH = "instance.write-through";
+    // System properties that change the defaults.
+    static final String FROM_MEMORY = "instance.from-memory";
+    static final String QUICK_RESTART = "instance.quick-restart";
+    static final String LEASE_SECONDS = "instance.lease";
 
     private final HikariDataSource pool = new HikariDataSource();
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -40,11 +43,15 @@ public final class LoneApplication {
         pool.setMaximumPoolSize(18);
         pool.setMinimumIdle(1);
         long begun = System.nanoTime();
-        node = HaNode.builder()
-                .database(pool, Instance.CLUSTER)
+        HaNode.Builder builder = HaNode.builder();
+        if (Boolean.getBoolean(FROM_MEMORY)) {
+            builder.writeThrough(false);
+        }
+        node = builder.database(pool, Instance.CLUSTER)
                 .transport(NettyTransport.listen("127.0.0.1", 0))
                 .temporaryDirectory(directory)
-                .writeThrough(Boolean.getBoolean(WRITE_THROUGH))
+                .quickRestart(Boolean.getBoolean(QUICK_RESTART))
+                .storeLease(Duration.ofSeconds(Long.getLong(LEASE_SECONDS, 30)))
                 .closeOnShutdown()
                 .start();
         state = SharedState.join(node);

@@ -105,7 +105,6 @@ final class Deployment implements AutoCloseable {
                         "--handover.drain-timeout=500ms",
                         "--handover.job-grace-period=500ms",
                         "--handover.archive.store=file:" + Files.createDirectories(directory.resolve("backup")),
-                        "--handover.archive.beside-table=true",
                         "--handover.blue-green.colour=" + colour,
                         "--handover.blue-green.build-id=a41f" + version.replace(".", "c"),
                         "--handover.blue-green.bake-time=6s",

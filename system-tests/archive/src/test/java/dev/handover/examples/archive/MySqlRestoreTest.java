@@ -116,7 +116,6 @@ class MySqlRestoreTest {
                 .database(source, "shop")
                 .storeLease(Duration.ofSeconds(10))
                 .archive(ArchiveStores.open(archive))
-                .archiveBesideTable(true)
                 .transport(NettyTransport.listen("127.0.0.1", 0))
                 .start();
     }

@@ -59,6 +59,7 @@ final class ArchiveConnection {
     /** Since when the configuration store has no connection; 0 if it has one. */
     private long storeSilentNanos;
 
+    private boolean hasStoreAnswered;
     private boolean closed;
     private boolean connectsEarly;
     /** All workers that may be alive. */
@@ -154,9 +155,10 @@ final class ArchiveConnection {
      */
     synchronized void storeAnswers(boolean answers) {
         if (answers) {
-            if (storeSilentNanos != 0) {
+            if (hasStoreAnswered && storeSilentNanos != 0) {
                 noteTrouble();
             }
+            hasStoreAnswered = true;
             storeSilentNanos = 0;
             connectsEarly = true;
         } else if (storeSilentNanos == 0) {

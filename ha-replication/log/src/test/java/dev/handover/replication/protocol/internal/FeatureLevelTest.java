@@ -129,7 +129,7 @@ class FeatureLevelTest {
         assertThat(bench.sent(Message.Supports.class)).isEmpty();
 
         assertThat(bench.core.step(new Event.RequestFeatureLevel()))
-                .containsExactly(new Effect.Send(B.node(), new Message.Supports(2, 4)));
+                .containsExactly(new Effect.Send(B.node(), new Message.Supports(2, 6)));
         bench.receive(B, new Message.Supports(2, 4));
 
         assertThat(bench.grantCas().featureLevel()).isEqualTo(4);
@@ -180,7 +180,7 @@ class FeatureLevelTest {
         bench.receive(C, new Message.Supports(1, 4));
         assertThat(bench.sent(Message.Supports.class)).isEmpty();
         bench.receive(A, new Message.Supports(1, 4));
-        assertThat(bench.sent(Message.Supports.class)).containsExactly(new Message.Supports(1, 4));
+        assertThat(bench.sent(Message.Supports.class)).containsExactly(new Message.Supports(1, 6));
     }
 
     @Test
