@@ -3,6 +3,7 @@ package dev.handover.shared;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.handover.replication.typed.Codec;
+import dev.handover.replication.typed.Codec.Revision;
 import dev.handover.shared.SharedContent.Entry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.charset.CharsetDecoder;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +54,10 @@ final class MapCodec<K, V> {
     /** Returns the name of the map. */
     String name() {
         return name;
+    }
+
+    Codec<V> values() {
+        return values;
     }
 
     // ---- keys
@@ -147,9 +153,15 @@ final class MapCodec<K, V> {
     // ---- values
 
     byte[] encode(String key, V value) {
+        return encode(key, value, null);
+    }
+
+    /** Encodes a value as the successor of another one, if there is one. */
+    byte[] encode(String key, V value, @Nullable Revision<V> before) {
         Objects.requireNonNull(value, "value");
+        Function<V, byte[]> encoder = before == null ? null : before.encoder();
         try {
-            return values.encode(value);
+            return encoder == null ? values.encode(value) : encoder.apply(value);
         } catch (Exception e) {
             throw new IllegalArgumentException(
                     "map '" + name + "': the value for '" + key + "' cannot be encoded, and nothing has changed: " + e,
@@ -159,13 +171,37 @@ final class MapCodec<K, V> {
 
     V decode(String key, byte[] value) {
         try {
-            return values.decode(TEXT.equals(values) ? value : value.clone()); // another codec may keep the array
+            return values.decode(own(value));
         } catch (Exception e) {
-            throw new IllegalStateException(
-                    "map '" + name + "': the value of '" + key + "' cannot be decoded: " + e
-                            + ". Use the same codec on all instances, and one that still reads older values",
-                    e);
+            throw unreadable(key, e);
         }
+    }
+
+    /** Decodes a value that is about to be changed. */
+    Revision<V> revise(String key, byte[] value) {
+        try {
+            return values.revise(own(value));
+        } catch (Exception e) {
+            throw unreadable(key, e);
+        }
+    }
+
+    private byte[] own(byte[] value) {
+        return TEXT.equals(values) ? value : value.clone(); // another codec may keep the array
+    }
+
+    private IllegalStateException unreadable(String key, Exception cause) {
+        return new IllegalStateException(
+                "map '" + name + "': the value of '" + key + "' cannot be decoded: " + cause
+                        + ". Use the same codec on all instances, and one that still reads older values",
+                cause);
+    }
+
+    /** Returns the bytes of an encoded value as the successor of another one. */
+    byte[] succeeding(String key, byte[] value, Revision<V> before) {
+        return before.encoder() == null
+                ? value
+                : encode(key, decode(key, value), before).clone();
     }
 
     @Nullable
@@ -174,12 +210,11 @@ final class MapCodec<K, V> {
     }
 
     /**
-     * Returns whether the entry's value equals the expected one or is encoded as the same bytes.
+     * Returns whether the entry's decoded value equals the expected one or is encoded as the same bytes.
      *
      * @throws IllegalArgumentException if values cannot be compared in either way
      */
-    boolean matches(String key, V expected, Entry entry) {
-        V present = decode(key, entry.value());
+    boolean matches(String key, V expected, V present, Entry entry) {
         if (Objects.deepEquals(expected, present)) {
             return true;
         }
@@ -200,7 +235,8 @@ final class MapCodec<K, V> {
     @SuppressWarnings("unchecked") // has the class of a value
     boolean matchesQuery(String key, Object expected, Entry entry) {
         V present = decode(key, entry.value());
-        return expected.equals(present) || present.getClass().isInstance(expected) && matches(key, (V) expected, entry);
+        return expected.equals(present)
+                || present.getClass().isInstance(expected) && matches(key, (V) expected, present, entry);
     }
 
     // ---- times

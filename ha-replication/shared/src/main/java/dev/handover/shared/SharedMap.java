@@ -2,6 +2,7 @@ package dev.handover.shared;
 
 import dev.handover.Registration;
 import dev.handover.replication.Consistency;
+import dev.handover.replication.typed.Codec.Revision;
 import dev.handover.shared.Request.Condition;
 import dev.handover.shared.SharedContent.Entry;
 import dev.handover.shared.Updates.Update;
@@ -335,15 +336,19 @@ public final class SharedMap<K, V> {
     Updates.Updater<Boolean> replacing(String key, V expected, V value, long liveMillis) {
         Objects.requireNonNull(expected, "expected");
         byte[] bytes = codec.encode(key, value);
-        return present -> present != null && codec.matches(key, expected, present)
-                ? new Update<>(bytes, liveMillis, true)
-                : Update.none(present, false);
+        return present -> {
+            Revision<V> before = present == null ? null : codec.revise(key, present.value());
+            return present != null && before != null && codec.matches(key, expected, before.value(), present)
+                    ? new Update<>(codec.succeeding(key, bytes, before), liveMillis, true)
+                    : Update.none(present, false);
+        };
     }
 
     Updates.Updater<V> computing(String key, UnaryOperator<@Nullable V> change, long liveMillis) {
         return present -> {
-            V after = change.apply(codec.decodeOrNull(key, present));
-            return new Update<>(after == null ? null : codec.encode(key, after), liveMillis, after);
+            Revision<V> before = present == null ? null : codec.revise(key, present.value());
+            V after = change.apply(before == null ? null : before.value());
+            return new Update<>(after == null ? null : codec.encode(key, after, before), liveMillis, after);
         };
     }
 

@@ -1,6 +1,8 @@
 package dev.handover.shared;
 
 import dev.handover.OverloadedException;
+import dev.handover.replication.typed.Codec;
+import dev.handover.replication.typed.Codec.Revision;
 import dev.handover.shared.AsyncCalls.Kind;
 import dev.handover.shared.AsyncCalls.Operation;
 import dev.handover.shared.AsyncCalls.Progress;
@@ -9,6 +11,7 @@ import dev.handover.shared.Request.Key;
 import dev.handover.shared.SharedContent.Entry;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,7 +19,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,16 +48,33 @@ public final class SharedTransaction {
     private final SharedMachine machine;
     private final Quota quota;
     private final Set<Check> checks = new LinkedHashSet<>();
-    private final List<Comparison> comparisons = new ArrayList<>();
+    private final List<Comparison<?>> comparisons = new ArrayList<>();
     private final Map<Key, Batch.Change> writes = new LinkedHashMap<>();
     private final List<Batch.Add> additions = new ArrayList<>();
+    /** The values that {@link #get} has returned. A {@link #put} with the same codec continues them. */
+    private final Map<List<Object>, Revision<?>> reads = new HashMap<>();
+    /** The codec of each new value that has not taken over anything of the old one. */
+    private final Map<Key, Codec<?>> plainPuts = new HashMap<>();
     /** The state that {@link #get} reads. */
     private @Nullable Reading snapshot;
 
     private boolean ended;
 
     /** A condition on a value. Only the caller has the codec, so it is sent as the version of a matching entry. */
-    private record Comparison(Key key, Predicate<Entry> matches) {}
+    private record Comparison<V>(Key key, MapCodec<?, V> codec, V expected) {
+        /** Returns whether the entry matches. A new value for it then becomes its successor. */
+        boolean holds(Entry entry, Map<Key, Batch.Change> changes, Map<Key, Codec<?>> plainPuts) {
+            Revision<V> before = codec.revise(key.key(), entry.value());
+            if (!codec.matches(key.key(), expected, before.value(), entry)) {
+                return false;
+            }
+            if (plainPuts.get(key) == codec.values() && changes.get(key) instanceof Batch.Put put) {
+                byte[] bytes = codec.succeeding(key.key(), put.value(), before);
+                changes.put(key, new Batch.Put(key.map(), key.key(), put.liveMillis(), bytes));
+            }
+            return true;
+        }
+    }
 
     /** The state at one moment, in log time. */
     record Reading(SharedContent content, long millis) {
@@ -87,7 +106,7 @@ public final class SharedTransaction {
     public <K, V> SharedTransaction ifEquals(SharedMap<K, V> map, K key, V value) {
         Key stored = key(map, key);
         Objects.requireNonNull(value, "value");
-        comparisons.add(new Comparison(stored, entry -> map.codec().matches(stored.key(), value, entry)));
+        comparisons.add(new Comparison<>(stored, map.codec(), value));
         return this;
     }
 
@@ -103,14 +122,20 @@ public final class SharedTransaction {
         Key stored = key(map, key);
         Batch.Change own = writes.get(stored);
         if (own != null) {
-            return own instanceof Batch.Put put ? map.codec().decode(stored.key(), put.value()) : null;
+            return own instanceof Batch.Put put ? read(map, stored, put.value()) : null;
         }
         if (snapshot == null) {
             snapshot = calls.readEntries(this::local, SharedClient.UNLIMITED);
         }
         Entry entry = snapshot.entry(stored);
         check(stored, entry == null ? Check.ABSENT : entry.version());
-        return map.codec().decodeOrNull(stored.key(), entry);
+        return entry == null ? null : read(map, stored, entry.value());
+    }
+
+    private <V> V read(SharedMap<?, V> map, Key key, byte[] bytes) {
+        Revision<V> revision = map.codec().revise(key.key(), bytes);
+        reads.put(List.of(key, map.codec().values()), revision);
+        return revision.value();
     }
 
     /** Sets the value, which then has no time to live. */
@@ -125,8 +150,14 @@ public final class SharedTransaction {
 
     private <K, V> SharedTransaction put(SharedMap<K, V> map, K key, V value, long liveMillis) {
         Key stored = key(map, key);
-        byte[] bytes = map.codec().encode(stored.key(), value).clone(); // a codec may reuse its array
+        @SuppressWarnings("unchecked") // this codec has decoded it
+        Revision<V> before = (Revision<V>) reads.get(List.of(stored, map.codec().values()));
+        byte[] bytes = map.codec().encode(stored.key(), value, before).clone(); // a codec may reuse its array
         writes.put(stored, new Batch.Put(stored.map(), stored.key(), liveMillis, bytes));
+        plainPuts.remove(stored);
+        if (before == null || before.encoder() == null) {
+            plainPuts.put(stored, map.codec().values());
+        }
         return this;
     }
 
@@ -201,7 +232,7 @@ public final class SharedTransaction {
 
     private CompletableFuture<Boolean> commitLater(Progress progress) {
         if (comparisons.isEmpty()) {
-            return sendLater(request(List.copyOf(checks)), 1, progress);
+            return sendLater(request(List.copyOf(checks), writes), 1, progress);
         }
         return CompletableFuture.supplyAsync(this::firstRequest, calls.async().threads())
                 .thenCompose(request -> request == null ? attemptLater(1, progress) : sendLater(request, 1, progress));
@@ -264,7 +295,7 @@ public final class SharedTransaction {
     @Nullable
     Request firstRequest() {
         if (comparisons.isEmpty()) {
-            return request(List.copyOf(checks));
+            return request(List.copyOf(checks), writes);
         }
         try {
             return request(local());
@@ -280,18 +311,19 @@ public final class SharedTransaction {
         if (BatchOutcome.firstFailed(all, state.content, state.millis) >= 0) {
             return null;
         }
-        for (Comparison comparison : comparisons) {
+        Map<Key, Batch.Change> changes = new LinkedHashMap<>(writes);
+        for (Comparison<?> comparison : comparisons) {
             Entry entry = state.entry(comparison.key);
-            if (entry == null || !comparison.matches.test(entry)) {
+            if (entry == null || !comparison.holds(entry, changes, plainPuts)) {
                 return null;
             }
             all.add(new Check(comparison.key.map(), comparison.key.key(), entry.version()));
         }
-        return request(all);
+        return request(all, changes);
     }
 
-    private Request request(List<Check> all) {
-        List<Batch.Change> changes = new ArrayList<>(writes.values());
+    private Request request(List<Check> all, Map<Key, Batch.Change> entries) {
+        List<Batch.Change> changes = new ArrayList<>(entries.values());
         changes.addAll(additions);
         return new Request.Atomic(new Batch(all, changes));
     }

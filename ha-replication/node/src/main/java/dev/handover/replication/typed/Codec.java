@@ -77,4 +77,19 @@ public interface Codec<T extends @Nullable Object> {
      *     that a running release cannot decode is rejected, see {@link TypedStateMachine}
      */
     T decode(byte[] bytes) throws IOException;
+
+    /**
+     * Decodes a value that is about to be changed, for example by a shared map's {@code compute}. Override it to keep
+     * what only a newer release can read.
+     */
+    default Revision<T> revise(byte[] bytes) throws IOException {
+        return new Revision<>(decode(bytes), null);
+    }
+
+    /**
+     * A value that is about to be changed.
+     *
+     * @param encoder encodes the new value with what the old bytes had besides; null if they had nothing else
+     */
+    record Revision<T extends @Nullable Object>(T value, @Nullable Function<T, byte[]> encoder) {}
 }

@@ -3,6 +3,7 @@ package dev.handover.spring.jackson;
 import dev.handover.replication.typed.Codec;
 import dev.handover.spring.jackson.JsonFormats.Format;
 import java.lang.reflect.Type;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JavaType;
@@ -34,8 +35,8 @@ import tools.jackson.databind.json.JsonMapper;
  * <p>Releases that add or remove fields can read each other's values as follows:
  *
  * <ul>
- *   <li>A field that this release does not know is ignored, and is lost if the value is written again. That is logged
- *       once, unless {@code @JsonIgnoreProperties} covers the field.
+ *   <li>A field that this release does not know is ignored, and logged once. A shared map keeps it when it
+ *       changes the value, see {@link #revise}. Neither happens if {@code @JsonIgnoreProperties} covers the field.
  *   <li>A missing field is null, 0 or false, so a new release reads the commands of an older one. In Kotlin, it gets
  *       its default argument, unless the codec has the application's own mapper.
  *   <li>A subtype or an enum constant that this release does not know cannot be decoded.
@@ -117,19 +118,50 @@ public final class JacksonCodec<T> implements Codec<T> {
      */
     @Override
     public byte[] encode(T value) {
-        byte[] bytes = plain.write(value);
-        if (plain.preserves(value, bytes)) {
+        return encode(value, plain, format -> format.write(value));
+    }
+
+    private byte[] encode(T value, Format first, Function<Format, byte[]> write) {
+        byte[] bytes = write.apply(first);
+        if (first.preserves(value, bytes)) {
             return bytes;
         }
         Format last = formats.hasExact() ? exact() : plain;
-        bytes = last.write(value);
+        bytes = write.apply(last);
         last.check(value, bytes);
         return bytes;
     }
 
     @Override
     public T decode(byte[] bytes) {
-        return (formats.isExact(bytes) ? exact() : plain).reader().readValue(bytes);
+        return formatOf(bytes).reader().readValue(bytes);
+    }
+
+    /**
+     * Decodes a value whose successor keeps the JSON fields that this release does not know. A nested object keeps
+     * them if it is the same instance, or replaces one of the same class under the same property or map key. An element
+     * of a list or set keeps them if it is the same instance, or the only one with its unchanged content.
+     */
+    @Override
+    public Revision<T> revise(byte[] bytes) {
+        Format stored = formatOf(bytes);
+        long count = stored.unknown().count();
+        T plainValue = decode(bytes);
+        if (stored.unknown().count() == count || !formats.hasExact()) {
+            return new Revision<>(plainValue, null);
+        }
+        UnknownFields.Found found = new UnknownFields.Found();
+        T value = formats.collecting(stored)
+                .withAttribute(UnknownFields.Found.class, found)
+                .readValue(bytes);
+        KeptFields kept = new KeptFields(stored.writer(), value, found);
+        // A marked value stays marked, because an unknown field may need the exact format.
+        return new Revision<>(
+                value, next -> encode(next, stored, format -> format.marked(kept.write(format.writer(), next))));
+    }
+
+    private Format formatOf(byte[] bytes) {
+        return formats.isExact(bytes) ? exact() : plain;
     }
 
     private Format exact() {

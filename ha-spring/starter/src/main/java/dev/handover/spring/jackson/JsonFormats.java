@@ -2,6 +2,7 @@ package dev.handover.spring.jackson;
 
 import java.lang.reflect.Type;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,6 +39,7 @@ final class JsonFormats {
     private final ObjectMapper plain;
     private final ValueShapes shapes;
     private final Set<String> unknownFields = ConcurrentHashMap.newKeySet();
+    private final Map<ObjectMapper, ObjectMapper> collecting = new ConcurrentHashMap<>();
     private volatile @Nullable ObjectMapper exact;
 
     JsonFormats(ObjectMapper mapper) {
@@ -46,9 +48,13 @@ final class JsonFormats {
     }
 
     /** Reads and writes one type in one format. */
-    record Format(ObjectReader reader, ObjectWriter writer, boolean isMarked, ValueShapes shapes) {
+    record Format(
+            ObjectReader reader, ObjectWriter writer, boolean isMarked, ValueShapes shapes, UnknownFields unknown) {
         byte[] write(Object value) {
-            byte[] json = writer.writeValueAsBytes(value);
+            return marked(writer.writeValueAsBytes(value));
+        }
+
+        byte[] marked(byte[] json) {
             if (!isMarked) {
                 return json;
             }
@@ -122,16 +128,26 @@ final class JsonFormats {
         return format(Objects.requireNonNull(exact), type, true);
     }
 
+    /** Returns a reader of the format that fills the {@link UnknownFields.Found} in its attributes. */
+    ObjectReader collecting(Format format) {
+        ObjectMapper mapper = collecting.computeIfAbsent(
+                format.isMarked() ? Objects.requireNonNull(exact) : plain,
+                usual -> usual.rebuild().addModule(UnknownFields.collector()).build());
+        return reader(mapper, format.reader().getValueType(), format.unknown());
+    }
+
     private Format format(ObjectMapper mapper, JavaType type, boolean isMarked) {
-        return new Format(
-                mapper.readerFor(type)
-                        .withHandler(new UnknownFields(mapper, unknownFields))
-                        .without(
-                                DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
-                                DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
-                                DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES),
-                mapper.writerFor(type).with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS),
-                isMarked,
-                shapes);
+        UnknownFields unknown = new UnknownFields(mapper, unknownFields);
+        ObjectWriter writer = mapper.writerFor(type).with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
+        return new Format(reader(mapper, type, unknown), writer, isMarked, shapes, unknown);
+    }
+
+    private static ObjectReader reader(ObjectMapper mapper, JavaType type, UnknownFields unknown) {
+        return mapper.readerFor(type)
+                .withHandler(unknown)
+                .without(
+                        DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+                        DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
+                        DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
     }
 }

@@ -1,0 +1,161 @@
+package dev.handover.spring.jackson;
+
+import dev.handover.spring.jackson.UnknownFields.Found;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.core.util.JsonGeneratorDelegate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.util.TokenBuffer;
+
+/**
+ * Writes the unknown fields of a stored value into its successor. A new object gets those of the old object that it
+ * continues, which is the first of these:
+ *
+ * <ol>
+ *   <li>the same instance, wherever it is now;
+ *   <li>the object of the same class that was in its place, unless that is still in use elsewhere. A place is a
+ *       property or the key of a map. An index is none, so elements of lists and sets must have the same content.
+ * </ol>
+ */
+final class KeptFields {
+    /** A value as it is written: its JSON, and the object behind each JSON object. */
+    private record Layout(JsonNode json, Map<JsonPointer, Object> objects) {
+        static Layout of(ObjectWriter writer, Object value) {
+            Map<JsonPointer, Object> objects = new HashMap<>();
+            byte[] bytes = write(writer, value, objects, (place, out) -> {});
+            return new Layout(JsonMapper.shared().readTree(bytes), objects);
+        }
+    }
+
+    private final Found found;
+    private final Layout before;
+    private final Map<Object, JsonPointer> places = new IdentityHashMap<>();
+
+    /** Remembers the value at once, because the application may modify it. */
+    KeptFields(ObjectWriter writer, Object value, Found found) {
+        this.found = found;
+        before = Layout.of(writer, value);
+        before.objects.forEach((place, object) -> places.put(object, place));
+    }
+
+    /** Returns the JSON of the successor. */
+    byte[] write(ObjectWriter writer, Object value) {
+        Pairing pairing = new Pairing(Layout.of(writer, value));
+        pairing.pair(JsonPointer.empty(), JsonPointer.empty());
+        return write(writer, value, new HashMap<>(), (place, out) -> pairing.fields
+                .getOrDefault(place, Map.of())
+                .forEach((name, content) -> {
+                    if (!pairing.after.json.at(place).has(name)) {
+                        content.serialize(out.writeName(name));
+                    }
+                }));
+    }
+
+    /** Writes a value, notes its objects, and calls the action before the end of each JSON object. */
+    private static byte[] write(
+            ObjectWriter writer,
+            Object value,
+            Map<JsonPointer, Object> objects,
+            BiConsumer<JsonPointer, JsonGenerator> action) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (JsonGenerator out = new JsonGeneratorDelegate(writer.createGenerator(bytes), false) {
+            @Override
+            public JsonGenerator writeStartObject(Object object) {
+                super.writeStartObject(object);
+                objects.put(place(), object);
+                return this;
+            }
+
+            @Override
+            public JsonGenerator writeStartObject(Object object, int size) {
+                return writeStartObject(object);
+            }
+
+            private JsonPointer place() {
+                return streamWriteContext().getParent().pathAsPointer();
+            }
+
+            @Override
+            public JsonGenerator writeEndObject() {
+                action.accept(place(), delegate);
+                return super.writeEndObject();
+            }
+        }) {
+            writer.writeValue(out, value);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** Finds the fields for each object of one successor. */
+    private final class Pairing {
+        final Layout after;
+        final Map<JsonPointer, Map<String, TokenBuffer>> fields = new HashMap<>();
+        private final Map<Object, JsonPointer> inUse = new IdentityHashMap<>();
+
+        Pairing(Layout after) {
+            this.after = after;
+            after.objects.forEach((place, object) -> inUse.put(object, place));
+        }
+
+        /** @param candidate the same place in the old value; null if there is none */
+        void pair(JsonPointer place, @Nullable JsonPointer candidate) {
+            JsonNode json = after.json.at(place);
+            JsonPointer old = json.isObject() ? continued(after.objects.get(place), candidate) : candidate;
+            if (json.isObject() && old != null) {
+                fields.put(place, found.fieldsOf(before.objects.get(old)));
+            }
+            for (String name : json.propertyNames()) {
+                pair(place.appendProperty(name), old == null ? null : old.appendProperty(name));
+            }
+            if (json.isArray()) {
+                pairElements(place, json, old);
+            }
+        }
+
+        private @Nullable JsonPointer continued(@Nullable Object object, @Nullable JsonPointer candidate) {
+            Object old = before.objects.get(candidate);
+            if (object == null ? old == null : object instanceof Map && old instanceof Map) {
+                return candidate; // a wrapper with the name of a type, or a map, whose implementation may differ
+            } else if (object != null && places.containsKey(object)) {
+                return places.get(object);
+            }
+            return object != null && old != null && old.getClass() == object.getClass() && !inUse.containsKey(old)
+                    ? candidate
+                    : null;
+        }
+
+        private void pairElements(JsonPointer place, JsonNode array, @Nullable JsonPointer old) {
+            JsonNode oldArray = old == null ? null : before.json.at(old);
+            boolean isSame = array.equals(oldArray);
+            Map<JsonNode, List<Integer>> oldIndexes = indexes(oldArray);
+            Map<JsonNode, List<Integer>> newIndexes = indexes(array);
+            newIndexes.forEach((element, indexes) -> {
+                List<Integer> earlier = oldIndexes.getOrDefault(element, List.of());
+                boolean isCertain = isSame || indexes.size() == 1 && earlier.size() == 1;
+                for (int i = 0; i < indexes.size(); i++) {
+                    pair(
+                            place.appendIndex(indexes.get(i)),
+                            old != null && isCertain ? old.appendIndex(earlier.get(i)) : null);
+                }
+            });
+        }
+    }
+
+    private static Map<JsonNode, List<Integer>> indexes(@Nullable JsonNode array) {
+        Map<JsonNode, List<Integer>> indexes = new HashMap<>();
+        for (int i = 0; array != null && array.isArray() && i < array.size(); i++) {
+            indexes.computeIfAbsent(array.get(i), any -> new ArrayList<>()).add(i);
+        }
+        return indexes;
+    }
+}
