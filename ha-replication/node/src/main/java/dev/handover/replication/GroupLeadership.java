@@ -14,6 +14,7 @@ import dev.handover.replication.internal.node.LeadershipInternals;
 import dev.handover.replication.internal.replica.LeaderWork;
 import dev.handover.replication.internal.runs.ElectionRuns;
 import dev.handover.replication.internal.settings.NodeOptions;
+import dev.handover.replication.internal.threads.Delivery;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,8 +45,8 @@ import org.slf4j.Logger;
  * <p>{@link Leadership.Leading#isValid()} makes a linearizable read each time (R16): every other in-sync replica
  * confirms this leader in its epoch. With {@link HaNode.Builder#readLeases}, the lease confirms it without a message.
  * So a leader that was paused or cut off gets false. The call blocks for up to a second, after which it returns false;
- * do not call it on the node's own threads. In a state machine, and in a dependent stage of one of the node's futures,
- * it returns false at once, and the mistake is logged.
+ * do not call it on the node's own threads. In a state machine, a reader or a {@link CommandCallback}, it returns false
+ * at once, and the mistake is logged.
  *
  * <p>For {@link #listen}, {@link #runWhileLeading} and the runs of jobs, a read confirms the beginning of a term.
  * The heartbeats of the in-sync replicas confirm it from then on, and further reads if one of them is silent.
@@ -145,19 +146,25 @@ public final class GroupLeadership implements LeadershipSource, Environment.Hold
     /**
      * Does the same as {@link #confirmed} without blocking, for event loops and for callbacks of the node.
      *
-     * @return completes within the node's command time-out, never exceptionally, on the thread that completes futures
-     *     of the log; empty if this replica does not lead, or was not confirmed
+     * @return completes within the node's command time-out, never exceptionally, as futures of the log do;
+     *     empty if this replica does not lead, or was not confirmed
      */
     public CompletableFuture<Optional<Leadership.Leading>> confirmedAsync() {
         if (!(current() instanceof Leadership.Leading leading)) {
             return ApplicationFutures.completed(environment, Optional.empty());
         }
-        return ask(leading.epoch()).handle((confirmed, failure) -> {
-            if (failure != null) {
-                LOG.debug("{}: the leadership of epoch {} was not confirmed", log.group(), leading.epoch(), failure);
-            }
-            return failure == null && confirmed ? Optional.of(leading) : Optional.empty();
-        });
+        return Delivery.then(
+                ask(leading.epoch()),
+                asked -> asked.handle((confirmed, failure) -> {
+                    if (failure != null) {
+                        LOG.debug(
+                                "{}: the leadership of epoch {} was not confirmed",
+                                log.group(),
+                                leading.epoch(),
+                                failure);
+                    }
+                    return failure == null && confirmed ? Optional.of(leading) : Optional.empty();
+                }));
     }
 
     /**
@@ -230,7 +237,9 @@ public final class GroupLeadership implements LeadershipSource, Environment.Hold
         }
         // The reader checks, too, because a refusal in the state machine is noted on the reader's thread.
         return leads(epoch)
-                ? log.read(Consistency.LINEARIZABLE, () -> leads(epoch)).thenApply(led -> led && leads(epoch))
+                ? Delivery.then(
+                        log.read(Consistency.LINEARIZABLE, () -> leads(epoch)),
+                        read -> read.thenApply(led -> led && leads(epoch)))
                 : CompletableFuture.completedFuture(false);
     }
 

@@ -21,7 +21,6 @@ import dev.handover.replication.internal.replica.LeaderContact;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.site.ReplicaSite;
 import dev.handover.replication.internal.state.NoStateMachine;
-import dev.handover.replication.internal.threads.Answer;
 import dev.handover.replication.internal.values.Standing;
 import dev.handover.replication.protocol.internal.Event;
 import dev.handover.replication.protocol.internal.FeatureLevels;
@@ -180,7 +179,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      * @return completes at once if they do, and never if one of them hangs; fails if the node is closed
      */
     public CompletableFuture<Void> alive() {
-        CompletableFuture<Void> turned = new Answer<>(runtime.applier());
+        CompletableFuture<Void> turned = new CompletableFuture<>();
         Runnable last = () -> turned.complete(null);
         boolean posted = runtime.loop().tryRun(() -> {
             if (!runtime.applier().whenAlive(last)) {
@@ -190,7 +189,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
         if (!posted) {
             turned.completeExceptionally(closed());
         }
-        return turned;
+        return internals().deliver(turned);
     }
 
     private ReplicaClosedException closed() {
@@ -396,7 +395,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      *
      * @param timeout maximal time until this node leads no group, 1 ms to 1 day. It must be longer than ten failure
      *     time-outs, for which another replica has to be in sync before a transfer
-     * @return completes, on the thread that completes futures of logs, when the other nodes can see it and this node
+     * @return completes when the other nodes can see it and this node
      *     leads no group. Fails with {@link dev.handover.TransferRefusedException}, which names the remaining groups
      *     and the reasons, if the time is over (draining continues) or the node is resumed; and with {@link
      *     dev.handover.ReplicaClosedException} if the node is closed
@@ -406,7 +405,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
             throw new IllegalArgumentException(
                     "drain of " + id() + ": timeout " + timeout + " is not between 1 ms and 1 day");
         }
-        return runtime.drains().begin(timeout);
+        return internals().deliver(runtime.drains().begin(timeout));
     }
 
     /**
@@ -416,7 +415,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      *     node is closed
      */
     public CompletableFuture<Void> resume() {
-        return runtime.drains().resume();
+        return internals().deliver(runtime.drains().resume());
     }
 
     /** Returns whether {@link #drain()} was called, and {@link #resume} was not called since. */
@@ -445,7 +444,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      * stop the rest, then call {@link #close}.
      *
      * @param timeout how long to wait for another node that can lead, 1 ms to 1 day
-     * @return completes, on the thread of the events, when this node leads no group, no other node can lead, or the
+     * @return completes when this node leads no group, no other node can lead, or the
      *     time is over; never exceptionally
      */
     public CompletableFuture<Void> prepareClose(Duration timeout) {
@@ -461,7 +460,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
             throw new IllegalArgumentException(
                     "prepareClose of " + id() + ": timeout " + timeout + " is not between 1 ms and 1 day");
         }
-        return runtime.shutdown().prepareClose(timeout, groups);
+        return internals().deliver(runtime.shutdown().prepareClose(timeout, groups));
     }
 
     /**
@@ -472,8 +471,8 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      * Builder#drainTimeout}, and for {@link Builder#jobPatience} if a job ignores its interrupt. The last disposable
      * node also completes the archive, while that advances and for up to ten minutes. This method also closes the last
      * in-sync copy of a group, unlike {@link #stop}. All futures complete, and no thread remains, except that of a task
-     * which ignores its interrupt. Closing twice has no effect. On one of the node's own threads (in a state machine, a
-     * listener, or a stage of a future) it begins the closing and returns.
+     * which ignores its interrupt. Closing twice has no effect. On one of the node's own threads (in a state machine or
+     * a listener) it begins the closing and returns.
      *
      * <p>Before those times, the run of a scheduled job has the {@link Builder#jobGracePeriod}, by default 20 s.
      *

@@ -2,6 +2,7 @@ package dev.handover.replication;
 
 import dev.handover.internal.Environment;
 import dev.handover.replication.internal.calls.EventLoopPort;
+import dev.handover.replication.internal.threads.Delivery;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -36,8 +37,9 @@ final class HandingBackLog implements EventLoopLog {
 
     private <T> CompletableFuture<T> back(CompletableFuture<T> future) {
         CompletableFuture<T> answer = Environment.ofHolder(log).newFuture();
-        future.whenComplete((result, failure) ->
-                EventLoopPort.run(eventLoop, () -> EventLoopPort.complete(answer, result, failure)));
+        Delivery.direct(future)
+                .whenComplete((result, failure) ->
+                        EventLoopPort.run(eventLoop, () -> EventLoopPort.complete(answer, result, failure)));
         return answer;
     }
 }

@@ -9,7 +9,6 @@ import dev.handover.Registration;
 import dev.handover.ReplicaClosedException;
 import dev.handover.Role;
 import dev.handover.StaleReadException;
-import dev.handover.internal.ApplicationFutures;
 import dev.handover.internal.Environment;
 import dev.handover.internal.RefusedEpoch;
 import dev.handover.replication.internal.HostedStateMachine;
@@ -32,6 +31,7 @@ import dev.handover.replication.internal.settings.ReplicaLimits;
 import dev.handover.replication.internal.state.SnapshotQuestion;
 import dev.handover.replication.internal.status.StatusBoard;
 import dev.handover.replication.internal.threads.Answer;
+import dev.handover.replication.internal.threads.Delivery;
 import dev.handover.replication.protocol.internal.LogEntry;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -58,23 +58,60 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
     private final StateMachine stateMachine;
     private final @Nullable Consumer<byte[]> check;
     private final long commandTimeoutNanos;
-    private final AtomicInteger sessions = new AtomicInteger();
+    private final AtomicInteger sessions;
+    /** Null in the {@linkplain #direct view} for Handover's own use. */
+    private final Delivery.@Nullable Route route;
+
+    private final LocalLog direct;
 
     LocalLog(NodeRuntime node, Replica replica, StateMachine stateMachine) {
+        this(
+                node,
+                replica,
+                stateMachine,
+                stateMachine.commandCheck(),
+                new AtomicInteger(),
+                node.applier().deliveries());
+        HostedStateMachine hosted = replica.hosted();
+        if (hosted != null) {
+            boolean continuesLog = replica.store().recovered().lastIndex() > 0;
+            hosted.attach(
+                    new MachineHost(replica, stateMachine instanceof HostedStateMachine ? this : null, continuesLog));
+        }
+    }
+
+    private LocalLog(
+            NodeRuntime node,
+            Replica replica,
+            StateMachine stateMachine,
+            @Nullable Consumer<byte[]> check,
+            AtomicInteger sessions,
+            Delivery.@Nullable Route route) {
         this.node = node;
         environment = node.environment();
         this.replica = replica;
         calls = replica.calls();
         reads = calls.reads();
         this.stateMachine = stateMachine;
-        check = stateMachine.commandCheck();
+        this.check = check;
         commandTimeoutNanos = node.options().timeouts().command().toNanos();
-        HostedStateMachine hosted = replica.hosted();
-        if (hosted != null) { // last, because it uses this object
-            boolean continuesLog = replica.store().recovered().lastIndex() > 0;
-            hosted.attach(
-                    new MachineHost(replica, stateMachine instanceof HostedStateMachine ? this : null, continuesLog));
-        }
+        this.sessions = sessions;
+        this.route = route;
+        direct = route == null ? this : new LocalLog(node, replica, stateMachine, check, sessions, null);
+    }
+
+    @Override
+    public <T> T direct(Class<T> type) {
+        return type.cast(direct);
+    }
+
+    @Override
+    public Executor stageThreads() {
+        return node.applier().deliveries().threads();
+    }
+
+    private <T> CompletableFuture<T> deliver(CompletableFuture<T> future) {
+        return route == null ? future : route.deliver(future);
     }
 
     @Override
@@ -94,11 +131,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
 
     @Override
     public CompletableFuture<byte[]> submit(byte[] command) {
-        return submit(command, calls.commands().own());
-    }
-
-    CompletableFuture<byte[]> submit(byte[] command, CallerSession session) {
-        return submit(command, session, false);
+        return deliver(submit(command, calls.commands().own(), false));
     }
 
     /** @param blocks whether the calling thread only waits for the future, and gives the array away */
@@ -216,14 +249,14 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
      * Returns a reader for the query. Query and answer are copied, so that neither side sees later changes of the
      * other's array.
      */
-    private Supplier<byte[]> asks(byte[] query) {
+    Supplier<byte[]> asks(byte[] query) {
         byte[] copy = Copies.of(query);
         return () -> Copies.ofAnswer(stateMachine.query(Copies.of(copy)));
     }
 
     @Override
     public <T> CompletableFuture<T> read(Consistency consistency, Supplier<T> reader) {
-        return read(reader, read -> begin(read, consistency, null));
+        return deliver(read(reader, read -> begin(read, consistency, null)));
     }
 
     @Override
@@ -291,8 +324,8 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
             throw new IllegalArgumentException("maxStaleness " + maxStaleness + " is not above zero and at most "
                     + MAX_STALENESS + "; what must miss nothing reads LINEARIZABLE, what may be of any age LOCAL");
         }
-        return read(reader, read -> node.applier()
-                .ask(read, () -> replica.appliedState().localReads().read(read, maxStaleness)));
+        return deliver(read(reader, read -> node.applier()
+                .ask(read, () -> replica.appliedState().localReads().read(read, maxStaleness))));
     }
 
     @Override
@@ -300,9 +333,9 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
         try {
             after.checkLineage(replica);
         } catch (StaleReadException e) {
-            return failed(e);
+            return deliver(failed(e));
         }
-        return readAfter(after.index(), reader);
+        return deliver(readAfter(after.index(), reader));
     }
 
     private <T> CompletableFuture<T> readAfter(long index, Supplier<T> reader) {
@@ -321,10 +354,6 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
             session.acknowledged(replica.appliedState().appliedIndex());
             return result;
         });
-    }
-
-    CompletableFuture<byte[]> query(CallerSession session, byte[] query) {
-        return read(session, asks(query));
     }
 
     LogPosition position(CallerSession session) {
@@ -374,8 +403,8 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
                     replica.label() + " " + MAX_SESSIONS + " sessions are open here; close some, or share them"));
         }
         CompletableFuture<Session> opened = new Answer<>(node.applier());
-        opened.complete(new LocalSession(this, calls.commands().newSession()));
-        return opened;
+        opened.complete(new LocalSession(this, calls.commands().newSession(), route == null ? null : route.ordered()));
+        return deliver(opened);
     }
 
     void sessionClosedByUser() {
@@ -388,7 +417,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
 
     @Override
     public CompletableFuture<Long> snapshot() {
-        return SnapshotQuestion.ask(replica, replica.appliedState().snapshots());
+        return deliver(SnapshotQuestion.ask(replica, replica.appliedState().snapshots()));
     }
 
     @Override
@@ -449,7 +478,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
         if (!node.loop().post(waiter)) {
             waiter.future.completeExceptionally(closed());
         }
-        return waiter.future;
+        return deliver(waiter.future);
     }
 
     @Override
@@ -463,9 +492,12 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
     }
 
     private CompletableFuture<TransferResult> transfer(@Nullable NodeId target) {
-        return awaitsRuns(target)
-                ? transferAfterRuns(target)
-                : calls.leadershipTransfers().ask(target);
+        Supplier<CompletableFuture<TransferResult>> ask =
+                () -> calls.leadershipTransfers().ask(target);
+        return deliver(
+                awaitsRuns(target)
+                        ? node.shutdown().jobs().afterRuns(group(), ask).copy()
+                        : ask.get());
     }
 
     /** With a patience, the successor waits instead. A transfer that has no successor must not cost a run. */
@@ -479,20 +511,14 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
         return target == null ? !heirs.isEmpty() : heirs.contains(target);
     }
 
-    private CompletableFuture<TransferResult> transferAfterRuns(@Nullable NodeId target) {
-        return ApplicationFutures.of(
-                environment, node.shutdown().jobs().afterRuns(group(), () -> calls.leadershipTransfers()
-                        .ask(target)));
-    }
-
     @Override
     public CompletableFuture<GroupStatus> removeMember(NodeId member) {
-        return calls.memberChanges().ask(Objects.requireNonNull(member, "member"), true);
+        return deliver(calls.memberChanges().ask(Objects.requireNonNull(member, "member"), true));
     }
 
     @Override
     public CompletableFuture<GroupStatus> admitMember(NodeId member) {
-        return calls.memberChanges().ask(Objects.requireNonNull(member, "member"), false);
+        return deliver(calls.memberChanges().ask(Objects.requireNonNull(member, "member"), false));
     }
 
     @Override

@@ -2,35 +2,34 @@ package dev.handover.replication;
 
 import dev.handover.replication.internal.BlockingSession;
 import dev.handover.replication.internal.calls.CallerSession;
+import dev.handover.replication.internal.threads.Delivery;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The user's view of a {@link CallerSession}. */
 final class LocalSession implements Session, BlockingSession {
     private final LocalLog log;
     private final CallerSession session;
+    private final Delivery.@Nullable Route route;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    LocalSession(LocalLog log, CallerSession session) {
+    /** @param route null if Handover uses the session itself */
+    LocalSession(LocalLog log, CallerSession session, Delivery.@Nullable Route route) {
+        this.route = route;
         this.log = log;
         this.session = session;
     }
 
     @Override
     public CompletableFuture<byte[]> submit(byte[] command) {
-        if (closed.get()) {
-            return CompletableFuture.failedFuture(log.sessionClosed());
-        }
-        return log.submit(command, session);
+        return closed.get() ? refused() : deliver(log.submit(command, session, false));
     }
 
     @Override
     public CompletableFuture<byte[]> submitBlocking(byte[] command) {
-        if (closed.get()) {
-            return CompletableFuture.failedFuture(log.sessionClosed());
-        }
-        return log.submit(command, session, true);
+        return closed.get() ? refused() : log.submit(command, session, true);
     }
 
     @Override
@@ -40,18 +39,20 @@ final class LocalSession implements Session, BlockingSession {
 
     @Override
     public CompletableFuture<byte[]> query(byte[] query) {
-        if (closed.get()) {
-            return CompletableFuture.failedFuture(log.sessionClosed());
-        }
-        return log.query(session, query);
+        return read(log.asks(query));
     }
 
     @Override
     public <T> CompletableFuture<T> read(Supplier<T> reader) {
-        if (closed.get()) {
-            return CompletableFuture.failedFuture(log.sessionClosed());
-        }
-        return log.read(session, reader);
+        return closed.get() ? refused() : deliver(log.read(session, reader));
+    }
+
+    private <T> CompletableFuture<T> refused() {
+        return CompletableFuture.failedFuture(log.sessionClosed());
+    }
+
+    private <T> CompletableFuture<T> deliver(CompletableFuture<T> future) {
+        return route == null ? future : route.deliver(future);
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.internal.Environment;
 import dev.handover.replication.internal.calls.EventLoopPort;
+import dev.handover.replication.internal.threads.Delivery;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -25,21 +26,24 @@ import java.util.function.Supplier;
  * all calls with a {@link dev.handover.ReplicaFaultedException} or {@link dev.handover.ReplicaClosedException};
  * commands that it had already sent to a leader have an unknown outcome.
  *
- * <p><b>Callbacks.</b> Futures complete on the node's applier thread, which also runs the state machines of all its
- * groups. A dependent stage must therefore be short. Waiting there for another future of the same node fails at once
- * with an {@link IllegalStateException}: use {@code thenCompose}, or {@code thenApplyAsync} with an executor of your
- * own. A stage that blocks for a second is logged with its stack. While it blocks, other threads of the node complete
- * futures, so that time-outs are kept. {@code docs/rules/state-machines.md} has the rules for each kind of callback.
+ * <p><b>Futures.</b> Dependent stages run on up to 256 threads of the node, possibly at the same time, and never on the
+ * thread that runs state machines. They may block. Each stage that blocks delays other futures by about a millisecond,
+ * as long as a thread is free. If none is, a stage that would wait for another one fails with an {@link
+ * IllegalStateException}. A thread that waits for a future without stages needs none of these threads.
+ *
+ * <p><b>Callbacks.</b> The node's applier thread runs the state machines of all its groups, readers, and each {@link
+ * CommandCallback}. These must be short. Waiting there for a future of the same node fails at once with an {@link
+ * IllegalStateException}. A callback that blocks for a second is logged with its stack. While it blocks, other threads
+ * of the node keep the time-outs. {@code docs/rules/state-machines.md} has the rules for each kind of callback.
  *
  * <p>Further rules for callbacks:
  *
  * <ul>
  *   <li>A command continues even if waiting for its future was refused.
- *   <li>Other blocking, such as a lock or {@code CompletableFuture.allOf(...).join()}, cannot be refused. Time-outs are
- *       kept unless callbacks also block the 32 spare threads that complete futures.
+ *   <li>Other blocking, such as a lock or {@code CompletableFuture.allOf(...).join()}, cannot be refused.
  *   <li>Listeners of the status, of events, of {@code BlueGreen} and of {@code Partitions} share the node's event
  *       thread. Events are dropped while 8,192 are waiting.
- *   <li>Closing the node waits a few seconds for a callback, then interrupts it. It does not wait for a callback that
+ *   <li>Closing the node waits a few seconds for a callback or stage, then interrupts it. It does not wait for a callback that
  *       has called {@code System.exit}, so a shutdown hook can close the node.
  *   <li>If a thread of the node ends with an unexpected error, such as an {@code OutOfMemoryError}, all groups of the
  *       node stop with a fault that names the thread. If logging fails too, the cause goes to standard error.
@@ -73,7 +77,7 @@ public interface ReplicatedLog extends AutoCloseable {
     default void submit(ByteBuffer command, CommandCallback callback) {
         byte[] copy = new byte[command.remaining()];
         command.get(command.position(), copy);
-        submit(copy).whenComplete((result, failure) -> EventLoopPort.call(callback, result, failure));
+        Delivery.direct(submit(copy)).whenComplete((result, failure) -> EventLoopPort.call(callback, result, failure));
     }
 
     /**

@@ -10,6 +10,9 @@ import java.util.function.Supplier;
  * failovers. A command that fails does not stop those after it: to prevent that, wait for each answer before you submit
  * the next command. A command with an unknown outcome is never applied after a later one of the session.
  *
+ * <p>The futures of applied commands complete in the same order, each after the stages of the one before. A stage that
+ * blocks is overtaken after 100 to 200 ms.
+ *
  * <p>Commands are sent in batches: those that are submitted while a batch is in progress leave together when it is
  * complete. So a session has the latency of {@link ReplicatedLog#submit}, and less throughput. The group forgets a
  * session after {@link HaNode.Builder#sessionTimeout} without a command, in log time, and replaces it without an error

@@ -13,6 +13,7 @@ import dev.handover.GroupId;
 import dev.handover.Role;
 import dev.handover.replication.TestCluster.Journal;
 import dev.handover.replication.TestCluster.Running;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -44,15 +45,11 @@ class CallbacksTest {
         return cluster.startInSync("a").get(0).log();
     }
 
-    /**
-     * Gives what the stage gives, which certainly runs on the node's thread: the answer comes after it has been
-     * attached.
-     */
-    static <T> CompletableFuture<T> inStage(ReplicatedLog log, Function<byte[], T> stage) {
-        Latch attached = new Latch();
-        log.read(Consistency.LOCAL, attached::pass);
-        CompletableFuture<T> future = log.submit(bytes("x")).thenApply(stage);
-        attached.open();
+    /** Returns the result of a function that runs in the callback of a command. */
+    static <T> CompletableFuture<T> inCallback(ReplicatedLog log, Function<byte[], T> function) {
+        CompletableFuture<byte[]> called = newFuture();
+        CompletableFuture<T> future = called.thenApply(function);
+        log.submit(ByteBuffer.wrap(bytes("x")), (result, failure) -> called.complete(result));
         return future;
     }
 
@@ -68,7 +65,7 @@ class CallbacksTest {
     }
 
     @Test
-    void shouldFailAWaitForTheOwnNodeInAStageAtOnce() throws Exception {
+    void shouldFailAWaitForTheOwnNodeInACallbackAtOnce() throws Exception {
         ReplicatedLog log = log();
         HaNode node = cluster.running.get("a").node();
         Session session = log.openSession().get(20, TimeUnit.SECONDS);
@@ -94,7 +91,7 @@ class CallbacksTest {
         waits.put("drain", r -> node.drain(LONG).join());
         waits.put("alive", r -> node.alive().join());
         for (Map.Entry<String, Function<byte[], Object>> wait : waits.entrySet()) {
-            assertNamesTheMistake(wait.getKey(), inStage(log, wait.getValue()));
+            assertNamesTheMistake(wait.getKey(), inCallback(log, wait.getValue()));
         }
         assertThat(log.submit(bytes("x"))).succeedsWithin(LONG);
     }
@@ -163,10 +160,10 @@ class CallbacksTest {
         } finally {
             executor.shutdownNow();
         }
-        assertThat(inStage(log, r -> log.openSession().join()))
+        assertThat(inCallback(log, r -> log.openSession().join()))
                 .as("an answer that is there")
                 .succeedsWithin(LONG);
-        assertThat(inStage(log, r -> {
+        assertThat(inCallback(log, r -> {
                     CompletableFuture<byte[]> next = log.submit(r);
                     try {
                         return next.get(0, TimeUnit.NANOSECONDS);
@@ -184,7 +181,7 @@ class CallbacksTest {
     void shouldSayNoAtOnceWhenALeadershipIsAskedForInACallback() throws Exception {
         ReplicatedLog log = log();
         Await.until("it leads", () -> log.leadership().confirmed(LONG) != null);
-        assertThat(inStage(log, r -> log.leadership().confirmed(LONG) == null))
+        assertThat(inCallback(log, r -> log.leadership().confirmed(LONG) == null))
                 .succeedsWithin(Duration.ofSeconds(15))
                 .isEqualTo(true);
         assertThat(cluster.store.configuration(GROUP)).isPresent();

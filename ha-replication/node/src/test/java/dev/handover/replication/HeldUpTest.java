@@ -14,6 +14,7 @@ import dev.handover.NotLeaderException;
 import dev.handover.OutcomeUnknownException;
 import dev.handover.replication.TestCluster.Journal;
 import dev.handover.replication.TestCluster.Running;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -133,15 +134,17 @@ class HeldUpTest {
         Latch attached = holdEventLoop(a); // so that all commands are committed, and applied, together
         List<CompletableFuture<byte[]>> together = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
+            if (i == 3) {
+                a.log().submit(ByteBuffer.wrap(bytes("blocks")), (result, failure) -> block());
+            }
             together.add(a.log().submit(bytes("c" + i)));
         }
         together.add(eventLoop.submit(bytes("e")));
-        together.get(3).thenRun(this::block);
         attached.open();
 
         // A thread that waits in get() may run the future's callbacks, so this one polls.
         blocks.pass();
-        assertThat(a.journal().commands).as("applied before the callback").hasSize(2 + together.size());
+        assertThat(a.journal().commands).as("applied before the callback").hasSize(3 + together.size());
         Await.until("all have a result", () -> together.stream().allMatch(CompletableFuture::isDone));
         assertThat(together).noneMatch(CompletableFuture::isCompletedExceptionally);
     }
@@ -152,7 +155,7 @@ class HeldUpTest {
         cluster.settings = builder -> builder.commandTimeout(Duration.ofSeconds(3));
         Running a = cluster.startInSync("a").get(0);
         Latch attached = holdEventLoop(a);
-        a.log().submit(bytes("first")).thenRun(this::block);
+        a.log().submit(ByteBuffer.wrap(bytes("first")), (result, failure) -> block());
         attached.open();
         blocks.pass();
 

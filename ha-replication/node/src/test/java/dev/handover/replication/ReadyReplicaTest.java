@@ -195,7 +195,7 @@ class ReadyReplicaTest {
         List<Running> nodes = cluster.startInSync("a", "b");
         Latch blocks = new Latch();
         held.put("callback", blocks);
-        CallbacksTest.inStage(nodes.get(0).log(), answer -> {
+        CallbacksTest.inCallback(nodes.get(0).log(), answer -> {
             awaitQuietly(blocks);
             return answer;
         });

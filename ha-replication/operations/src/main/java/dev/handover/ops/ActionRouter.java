@@ -5,7 +5,6 @@ import dev.handover.NodeId;
 import dev.handover.OutcomeUnknownException;
 import dev.handover.Registration;
 import dev.handover.TransferRefusedException;
-import dev.handover.internal.ApplicationFutures;
 import dev.handover.internal.Environment;
 import dev.handover.logging.internal.Loggers;
 import dev.handover.logging.internal.Passwords;
@@ -124,7 +123,7 @@ final class ActionRouter {
         if (isOfferedHere(request)) {
             return performHere(request, confirmation);
         }
-        return ApplicationFutures.of(environment, peers.refresh().thenCompose(done -> {
+        return node.internals().deliver(peers.refresh().thenCompose(done -> {
             if (isOfferedHere(request)) { // the reports may have named further breakers
                 return performHere(request, confirmation);
             }
@@ -190,9 +189,8 @@ final class ActionRouter {
 
     private CompletableFuture<String> recorded(ActionRequest request, Supplier<CompletionStage<String>> action) {
         Instant at = environment.now();
-        return ApplicationFutures.of(
-                environment,
-                action.get()
+        return node.internals()
+                .deliver(action.get()
                         .whenComplete((done, failure) -> history.add(ActionLog.entry(
                                 at,
                                 request.user(),

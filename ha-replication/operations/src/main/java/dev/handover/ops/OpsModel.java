@@ -6,7 +6,6 @@ import dev.handover.breakers.internal.BreakerSwitches;
 import dev.handover.continuity.Dependencies;
 import dev.handover.event.HaEvent;
 import dev.handover.guard.GuardRegistry;
-import dev.handover.internal.ApplicationFutures;
 import dev.handover.internal.Environment;
 import dev.handover.jobs.internal.JobBoard;
 import dev.handover.jobs.internal.JobStatus;
@@ -299,7 +298,7 @@ public final class OpsModel implements AutoCloseable {
         CompletableFuture<Boolean> waited = environment
                 .timers()
                 .completeOnTimeout(whenCurrent(POLLS), true, POLLS * POLL_MILLIS, TimeUnit.MILLISECONDS);
-        return ApplicationFutures.of(environment, waited.thenApply(current -> snapshot()));
+        return node.internals().deliver(waited.thenApply(current -> snapshot()));
     }
 
     private CompletableFuture<Boolean> whenCurrent(int polls) {

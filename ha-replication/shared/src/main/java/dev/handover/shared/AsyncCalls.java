@@ -5,6 +5,8 @@ import dev.handover.NotLeaderException;
 import dev.handover.OutcomeUnknownException;
 import dev.handover.OverloadedException;
 import dev.handover.internal.Environment;
+import dev.handover.replication.internal.OwnCopy;
+import dev.handover.replication.internal.threads.StageThreads;
 import dev.handover.shared.KeyOrder.Access;
 import dev.handover.shared.KeyOrder.Ticket;
 import dev.handover.shared.Request.Key;
@@ -23,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 final class AsyncCalls {
     static final int MAX_CALLS = 16_384;
     static final long MAX_BYTES = 64L << 20;
-    static final int THREADS = 16;
 
+    private static final int WAITING_THREADS = 16;
     private static final Duration IDLE = Duration.ofSeconds(1);
     /** A call waits up to one command time-out each for earlier calls, for a feature level, and for its answer. */
     private static final int TIMEOUTS_OF_A_CALL = 3;
@@ -78,8 +80,10 @@ final class AsyncCalls {
     AsyncCalls(Environment environment, SharedClient calls) {
         this.environment = environment;
         this.calls = calls;
-        threads = environment.newPool("handover-async", THREADS, IDLE);
-        waitingThreads = environment.newPool("handover-async-turn", THREADS, IDLE);
+        threads = calls.log() instanceof OwnCopy node
+                ? node.stageThreads()
+                : new StageThreads(environment, "handover-stage", () -> false); // a wrapper hides the node
+        waitingThreads = environment.newPool("handover-async-turn", WAITING_THREADS, IDLE);
     }
 
     /** Returns the threads for functions and codecs of the application. */
@@ -269,7 +273,7 @@ final class AsyncCalls {
         private HandoverException late() {
             String late = "group " + calls.log().group() + ": an asynchronous call has not ended within "
                     + TIMEOUTS_OF_A_CALL + " times the command time-out of " + calls.timeout() + ". If functions or"
-                    + " dependent stages block the threads handover-async, move that work to an executor of your own";
+                    + " dependent stages block for long, move that work to an executor of your own";
             return operation.kind == Kind.WRITE || operation.kind == Kind.UPDATE
                     ? new OutcomeUnknownException(late + "; the change may take effect")
                     : new NotLeaderException(late + "; nothing has changed");

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p><b>Threads.</b> Keys and values are encoded on the calling thread, except in {@code replace} and {@code compute}.
- * Functions, decoding and dependent stages run on up to 16 threads named {@code handover-async}. Blocking there delays
- * other asynchronous calls of this shared state, but not the group.
+ * Functions, decoding and dependent stages run on the same threads as the stages of a {@link
+ * dev.handover.replication.ReplicatedLog}'s futures, and may block there.
  *
  * <p><b>Order.</b> Asynchronous calls of this instance for one key take effect in the order in which they were made, so
  * a {@code get} sees an earlier {@code put} that was not awaited. A call that fails does not stop later ones. There is

@@ -17,11 +17,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Real threads: small changes are applied without waking the applier, but code of the application stays on it. */
+/** Real threads: small changes are applied without waking the applier, but readers stay on it. */
 @Timeout(60)
 class ApplyingThreadTest {
     private static boolean isApplier() {
         return Thread.currentThread().getName().contains("-apply");
+    }
+
+    private static boolean isStageThread() {
+        return Thread.currentThread().getName().contains("-stage-");
     }
 
     @Test
@@ -43,7 +47,8 @@ class ApplyingThreadTest {
             byte[] command = new Request.Add("c", 1).toBytes();
             List<CompletableFuture<Boolean>> callbacks = new ArrayList<>();
             for (int i = 0; i < 50; i++) {
-                callbacks.add(session.submit(command).thenApply(any -> isApplier() || Thread.currentThread() == own));
+                callbacks.add(
+                        session.submit(command).thenApply(any -> isStageThread() || Thread.currentThread() == own));
                 callbacks.add(log.read(Consistency.LINEARIZABLE, ApplyingThreadTest::isApplier));
                 map.put("k", "v");
                 LogPosition next = new LogPosition(

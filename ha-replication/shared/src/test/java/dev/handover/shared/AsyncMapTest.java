@@ -15,6 +15,7 @@ import dev.handover.replication.Consistency;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.Simulated;
 import dev.handover.replication.StateMachine;
+import dev.handover.replication.internal.threads.StageThreads;
 import dev.handover.replication.typed.Codec;
 import dev.handover.testkit.InMemoryCluster;
 import dev.handover.testkit.SimulatedClusters;
@@ -255,7 +256,7 @@ class AsyncMapTest {
         map.put("k0", "before").join();
         CompletableFuture<String> blocked = environment.newFuture();
         List<CompletableFuture<String>> calls = new ArrayList<>();
-        for (int i = 0; i <= AsyncCalls.THREADS; i++) {
+        for (int i = 0; i <= StageThreads.MAX; i++) {
             calls.add(map.compute("k" + i, old -> blocked.join()));
         }
         on("node-1").map("m").put("group", "goes on");

@@ -1,6 +1,7 @@
 package dev.handover.replication.internal;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.IntConsumer;
 
 /** Linearizable reads of a state that any thread may read, such as that of shared state. Any thread. */
@@ -30,4 +31,10 @@ public interface OwnCopy {
      * It fails like a linearizable read. It may complete on the event loop, so only wait for it, and add no stage.
      */
     CompletableFuture<?> whenCurrent();
+
+    /** Returns a view of the log whose futures complete on the node's own threads, for stages that never block. */
+    <T> T direct(Class<T> type);
+
+    /** Returns the threads on which the node completes the application's futures. */
+    Executor stageThreads();
 }

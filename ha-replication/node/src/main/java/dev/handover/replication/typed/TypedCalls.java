@@ -1,5 +1,6 @@
 package dev.handover.replication.typed;
 
+import dev.handover.replication.internal.threads.Delivery;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +55,11 @@ record TypedCalls<C, R extends @Nullable Object>(Codec<C> commands, Codec<R> res
      * first one, not with a {@link CompletionException} around it.
      */
     static <A, B extends @Nullable Object> CompletableFuture<B> convert(
+            CompletableFuture<A> future, Function<A, B> conversion) {
+        return Delivery.then(future, first -> converted(first, conversion));
+    }
+
+    private static <A, B extends @Nullable Object> CompletableFuture<B> converted(
             CompletableFuture<A> first, Function<A, B> conversion) {
         // Also refuses to be waited for on the threads that complete it.
         CompletableFuture<B> second = first.newIncompleteFuture();

@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>It is a view without resources of its own and need not be closed; close the {@link #log} or its node. Methods may
- * be called from any thread. Futures complete as those of {@link ReplicatedLog} do, on the node's applier thread, and
- * with the same exceptions.
+ * be called from any thread. Futures complete as those of {@link ReplicatedLog} do, and with the same exceptions.
  *
  * @param <C> the commands
  * @param <R> the results

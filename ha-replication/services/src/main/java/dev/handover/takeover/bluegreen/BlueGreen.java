@@ -56,8 +56,8 @@ import org.slf4j.Logger;
  * Any instance can make it, so the switch continues if one fails. {@code docs/rules/blue-green.md} has the steps;
  * {@link HaNode#events} reports them as {@link dev.handover.event.HaEvent.ColourSwitch}.
  *
- * <p>Methods may be called from any thread, and none blocks but {@link #close}. Futures complete on a thread of this
- * instance, which must not be blocked.
+ * <p>Methods may be called from any thread, and none blocks but {@link #close}. Futures complete as those of
+ * {@link dev.handover.replication.ReplicatedLog} do.
  *
  * <p>The colour covers every group of the node that no other {@code BlueGreen} names, also jobs, shared state and
  * groups that are joined later. An instance that is not live runs no job while the live colour has an instance.
@@ -414,7 +414,7 @@ public final class BlueGreen implements AutoCloseable {
                 tick();
             }
         }));
-        return result;
+        return instance.node().internals().deliver(result);
     }
 
     /**
@@ -452,7 +452,7 @@ public final class BlueGreen implements AutoCloseable {
         onLoop(
                 result,
                 () -> result.complete(Checks.ready(colour, SwitchPlan.to(colour).maxLag(), conductor.evidence())));
-        return result;
+        return instance.node().internals().deliver(result);
     }
 
     /**
@@ -489,7 +489,7 @@ public final class BlueGreen implements AutoCloseable {
                 result.complete(statusOf(record, conductor.evidence()));
             }
         }));
-        return result;
+        return instance.node().internals().deliver(result);
     }
 
     private void onLoop(CompletableFuture<?> result, Runnable task) {

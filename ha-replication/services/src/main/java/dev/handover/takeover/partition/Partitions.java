@@ -320,12 +320,12 @@ public final class Partitions implements AutoCloseable {
             throw new IllegalArgumentException(
                     "partitions " + name + ": timeout " + timeout + " is not between 1 ms and 1 day");
         }
-        return draining.begin(timeout);
+        return node.internals().deliver(draining.begin(timeout));
     }
 
     /** Ends {@link #drain}, so that this instance gets its share again. Completes when the others can see it. */
     public CompletableFuture<Void> resume() {
-        return draining.resume();
+        return node.internals().deliver(draining.resume());
     }
 
     /** Returns whether this instance is being drained. */
@@ -335,17 +335,9 @@ public final class Partitions implements AutoCloseable {
 
     /** Completes when this instance is in sync in every partition; see {@link ReplicatedLog#awaitInSync}. */
     public CompletableFuture<Void> awaitInSync(Duration timeout) {
-        CompletableFuture<Void> result = node.internals().environment().newFuture();
-        CompletableFuture.allOf(
-                        logs.stream().map(log -> log.awaitInSync(timeout)).toArray(CompletableFuture<?>[]::new))
-                .whenComplete((done, failure) -> {
-                    if (failure == null) {
-                        result.complete(null);
-                    } else {
-                        result.completeExceptionally(failure);
-                    }
-                });
-        return result;
+        return node.internals()
+                .deliver(CompletableFuture.allOf(
+                        logs.stream().map(log -> log.awaitInSync(timeout)).toArray(CompletableFuture<?>[]::new)));
     }
 
     /**

@@ -4,21 +4,24 @@ import dev.handover.OverloadedException;
 import dev.handover.internal.Mutex;
 import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.threads.Answer;
+import dev.handover.replication.internal.threads.Delivery;
 import dev.handover.replication.internal.threads.NodeLoop;
-import dev.handover.replication.internal.threads.SpareThreads;
+import dev.handover.replication.internal.threads.StageThreads;
 import dev.handover.replication.internal.threads.Task;
 import dev.handover.replication.internal.threads.Worker;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The thread on which state machines run and callers' futures complete. While application code blocks it, {@link
- * SpareThreads} complete what does not need a state machine: answers that have arrived from other nodes, and timeouts.
- * Other threads of the node may run the tasks that are {@linkplain Task#isLight light}.
+ * The thread on which state machines and the callbacks of commands run, and direct futures complete. The application
+ * gets {@linkplain #deliveries copies} of these futures. While application code blocks this thread, spare threads
+ * complete what does not need a state machine: answers that have arrived from other nodes, and timeouts. Other threads
+ * of the node may run the tasks that are {@linkplain Task#isLight light}.
  */
 public final class Applier extends Worker implements Answer.Source {
     private static final Logger LOG = Loggers.of(Applier.class);
@@ -86,7 +89,7 @@ public final class Applier extends Worker implements Answer.Source {
         public void heldUp(boolean forGood) {
             if (!spared) {
                 spared = true;
-                answers.forEach(spare::run);
+                answers.forEach(spare::execute);
             }
         }
     }
@@ -102,7 +105,9 @@ public final class Applier extends Worker implements Answer.Source {
 
     private final NodeLoop loop;
     private final Runnable flush;
-    private final SpareThreads spare;
+    private final StageThreads spareThreads;
+    private final Executor spare;
+    private final Delivery.Route deliveries;
     /** Held by a thread that runs a task after this one has ended. */
     private final Mutex afterEnd = new Mutex(environment);
     /** Event loops that have answers in the present batch. */
@@ -128,7 +133,15 @@ public final class Applier extends Worker implements Answer.Source {
         super(loop.environment(), name, true);
         this.loop = loop;
         this.flush = flush;
-        spare = new SpareThreads(environment, name + "-spare");
+        spareThreads = new StageThreads(environment, name + "-spare", () -> false);
+        spare = spareThreads.new Lane();
+        String stages = name.replaceFirst("(-apply)?$", "-stage");
+        deliveries = new Delivery.Route(this, new StageThreads(environment, stages, this::isCurrentThread), null);
+    }
+
+    /** Returns the route of all futures that the node gives to the application. */
+    public Delivery.Route deliveries() {
+        return deliveries;
     }
 
     /**
@@ -163,14 +176,14 @@ public final class Applier extends Worker implements Answer.Source {
      */
     public void answer(List<Runnable> answers) {
         if (!post(new Answers(answers, false))) {
-            answers.forEach(spare::run);
+            answers.forEach(spare::execute);
         }
     }
 
     /** Does the same as {@link #answer} for answers that only wake threads. On the event loop. */
     void wakeCallers(List<Runnable> answers) {
         if (!loop.postLight(this, new Answers(answers, true))) {
-            answers.forEach(spare::run);
+            answers.forEach(spare::execute);
         }
     }
 
@@ -201,8 +214,9 @@ public final class Applier extends Worker implements Answer.Source {
         answered.add(port);
     }
 
-    /** Returns the answers of a batch to their event loops. */
+    /** Returns the answers of a batch to their event loops, and has its futures delivered. */
     private void handBack() {
+        deliveries.threads().flush();
         EventLoopPort port = answered.poll();
         while (port != null) {
             port.handBack();
@@ -230,15 +244,15 @@ public final class Applier extends Worker implements Answer.Source {
      */
     public boolean whenAlive(Runnable task) {
         if (mayTakeLong && environment.nanoTime() - restoreAdvancedNanos < STALLED_RESTORE_NANOS) {
-            spare.run(task);
+            spare.execute(task);
             return true;
         }
         return tryRun(task);
     }
 
-    /** Returns whether callers' futures complete on the calling thread. */
+    /** Returns whether direct futures complete on the calling thread. */
     public boolean isCallbackThread() {
-        return isCurrentThread() || spare.isCurrentThread();
+        return isCurrentThread() || spareThreads.isCurrentThread();
     }
 
     @Override
@@ -247,8 +261,8 @@ public final class Applier extends Worker implements Answer.Source {
             IllegalStateException mistake = new IllegalStateException(
                     "thread "
                             + Thread.currentThread().getName()
-                            + " runs state machines and completes futures, so it must not wait for a future of the same node:"
-                            + " the answer could not come. What was submitted goes on. Chain the next step with thenCompose, or wait in a stage on an executor of your own (thenApplyAsync)");
+                            + " runs state machines, readers and the callbacks of commands, so it must not wait for a future of the same node:"
+                            + " the answer could not come. What was submitted goes on. Chain the next step with thenCompose, or wait on a thread of your own");
             long now = environment.nanoTime();
             if (now - mistakeLoggedNanos > MISTAKE_EVERY_NANOS) {
                 // The caller may ignore the future that has the exception.
@@ -270,12 +284,12 @@ public final class Applier extends Worker implements Answer.Source {
             for (int i = 0; i < now.submissions.size(); i++) {
                 if (!now.submissions.get(i).isEnded()) {
                     int number = i;
-                    spare.run(() -> now.give(number));
+                    spare.execute(() -> now.give(number));
                 }
             }
         }
         if (!answered.isEmpty()) {
-            spare.run(this::handBack);
+            spare.execute(this::handBack);
         }
         heldUp(false);
         waiting.forEach(question -> refuseIfLate(question, false));
@@ -284,7 +298,8 @@ public final class Applier extends Worker implements Answer.Source {
 
     /** Called ten times a second by one other thread. */
     void detectBlockedCallback() {
-        spare.growIfStarved();
+        spareThreads.check();
+        deliveries.threads().check();
         if (!waiting.isEmpty()) {
             waiting.removeIf(Question::isOver);
         }
@@ -292,7 +307,7 @@ public final class Applier extends Worker implements Answer.Source {
 
     private void refuseIfLate(Question question, boolean forGood) {
         if (!question.isOver() && (forGood || environment.nanoTime() - question.deadlineNanos() >= 0)) {
-            spare.run(
+            spare.execute(
                     () -> question.fail(
                             new OverloadedException(
                                     "thread " + thread().name()
@@ -305,6 +320,7 @@ public final class Applier extends Worker implements Answer.Source {
     public long afterBatch(boolean any) {
         handBack();
         loop.help();
+        deliveries.threads().flush(); // a task of the event loop may have completed a future
         return Long.MAX_VALUE;
     }
 
@@ -334,7 +350,8 @@ public final class Applier extends Worker implements Answer.Source {
             }
             thread().interrupt();
         }
-        spare.finish(millis);
+        spareThreads.finish(millis);
+        deliveries.threads().finish(millis);
         return ended;
     }
 }

@@ -11,8 +11,8 @@ import dev.handover.TransferRefusedException;
 import dev.handover.coordination.Member;
 import dev.handover.coordination.MemberAttributes;
 import dev.handover.event.HaEvent;
+import dev.handover.replication.internal.calls.EventLoopPort;
 import dev.handover.replication.internal.replica.Replica;
-import dev.handover.replication.internal.threads.Answer;
 import dev.handover.replication.internal.values.Standing;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +50,7 @@ public final class NodeDrain {
     }
 
     public CompletableFuture<Void> begin(Duration timeout) {
-        Waiter waiter = new Waiter(new Answer<>(node.applier()));
+        Waiter waiter = new Waiter(new CompletableFuture<>());
         waiters.add(waiter);
         CompletableFuture<Void> time = new CompletableFuture<>();
         waiter.future.whenComplete((done, failure) -> time.complete(null)); // ends the timer
@@ -185,15 +185,7 @@ public final class NodeDrain {
 
     private void answer(Waiter waiter, @Nullable Throwable failure) {
         if (waiters.remove(waiter)) {
-            node.applier().answer(List.of(() -> complete(waiter, failure)));
-        }
-    }
-
-    private static void complete(Waiter waiter, @Nullable Throwable failure) {
-        if (failure == null) {
-            waiter.future.complete(null);
-        } else {
-            waiter.future.completeExceptionally(failure);
+            node.applier().answer(List.of(() -> EventLoopPort.complete(waiter.future, null, failure)));
         }
     }
 
@@ -204,7 +196,7 @@ public final class NodeDrain {
                 new ReplicaClosedException("[" + node.self() + "] the node was closed while it drained; start another");
         for (Waiter waiter : waiters) {
             if (waiters.remove(waiter)) {
-                complete(waiter, why);
+                waiter.future.completeExceptionally(why);
             }
         }
     }

@@ -4,6 +4,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.internal.Environment;
+import dev.handover.replication.internal.calls.EventLoopPort;
 import dev.handover.replication.internal.colours.ColourClaims;
 import dev.handover.replication.internal.context.WantedVersions;
 import dev.handover.replication.internal.questions.OpsChannel;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +40,13 @@ public final class NodeInternals {
     /** Returns the clocks and threads of the node. For one of its logs, use {@link Environment#ofHolder}. */
     public Environment environment() {
         return runtime.environment();
+    }
+
+    /** Returns a copy of the future whose stages may block. Cancelling the copy has no effect on the original. */
+    public <T> CompletableFuture<T> deliver(CompletionStage<T> future) {
+        CompletableFuture<T> same = new CompletableFuture<>(); // copy() would wrap the exception
+        future.whenComplete((value, failure) -> EventLoopPort.complete(same, value, failure));
+        return runtime.applier().deliveries().deliver(same);
     }
 
     /** Returns the nodes with which this one is connected. */

@@ -336,6 +336,7 @@ public final class NodeShutdown {
      */
     public void close() {
         node.replicas().forEach(this::closedByThisThread);
+        node.applier().deliveries().threads().excuseCurrentThread();
         if (!closing.compareAndSet(false, true)) {
             if (!node.isOwnThread()) {
                 environment.join(closed);

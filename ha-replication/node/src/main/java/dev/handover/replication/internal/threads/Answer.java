@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A future for the application. Waiting for it, or for a stage of it, on the thread that would complete it fails at
+ * A future of a node. Waiting for it, or for a stage of it, on the thread that would complete it fails at
  * once instead of blocking the node.
  */
 public class Answer<T> extends CompletableFuture<T> {

@@ -4,6 +4,7 @@ import dev.handover.GroupId;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.Session;
 import dev.handover.replication.StateMachine;
+import dev.handover.replication.internal.threads.Delivery;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.SenderContext;
@@ -83,11 +84,13 @@ public final class LogObservations {
         } finally {
             scope.close();
         }
-        return asked.whenComplete((result, failure) -> {
-            if (failure != null) {
-                observation.error(failure);
-            }
-            observation.stop();
-        });
+        return Delivery.then(
+                asked,
+                answer -> answer.whenComplete((result, failure) -> {
+                    if (failure != null) {
+                        observation.error(failure);
+                    }
+                    observation.stop();
+                }));
     }
 }
