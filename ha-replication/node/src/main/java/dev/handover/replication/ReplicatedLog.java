@@ -43,8 +43,8 @@ import java.util.function.Supplier;
  *   <li>Other blocking, such as a lock or {@code CompletableFuture.allOf(...).join()}, cannot be refused.
  *   <li>Listeners of the status, of events, of {@code BlueGreen} and of {@code Partitions} share the node's event
  *       thread. Events are dropped while 8,192 are waiting.
- *   <li>Closing the node waits a few seconds for a callback or stage, then interrupts it. It does not wait for a callback that
- *       has called {@code System.exit}, so a shutdown hook can close the node.
+ *   <li>Closing the node waits a few seconds for a callback or stage, then interrupts it. It does not wait for one
+ *       that has called {@code System.exit}, so a shutdown hook can close the node.
  *   <li>If a thread of the node ends with an unexpected error, such as an {@code OutOfMemoryError}, all groups of the
  *       node stop with a fault that names the thread. If logging fails too, the cause goes to standard error.
  * </ul>

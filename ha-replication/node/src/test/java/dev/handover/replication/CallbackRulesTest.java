@@ -112,9 +112,10 @@ class CallbackRulesTest {
         }
         Map<String, String> expected = new LinkedHashMap<>();
         for (String one :
-                new String[] {"apply", "query", "onLeader", "onFollower", "snapshot", "read", "stage", "callback"}) {
+                new String[] {"apply", "query", "onLeader", "onFollower", "snapshot", "read", "callback"}) {
             expected.put(one, "handover-.-apply"); // apply and onLeader also ran on b
         }
+        expected.put("stage", "handover-a-stage-\\d+");
         expected.put("write", "handover-a-snapshot");
         expected.put("status", "handover-a-events");
         expected.put("event", "handover-a-events");

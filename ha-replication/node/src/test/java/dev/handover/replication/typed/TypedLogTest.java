@@ -170,11 +170,8 @@ class TypedLogTest {
 
     @Test
     void shouldRefuseToWaitOnTheThreadThatAnswers() throws Exception {
-        CompletableFuture<Integer> attached = newFuture(); // or the stage would run on this thread, where it may wait
-        log.read(Consistency.LOCAL, attached::join);
-        CompletableFuture<Added> waiting = log.submit(new Add("one"))
-                .thenApply(first -> log.submit(new Add("two")).join());
-        attached.complete(1);
+        CompletableFuture<Added> waiting =
+                log.read(Consistency.LOCAL, () -> log.submit(new Add("one")).join());
         assertThatThrownBy(() -> get(waiting)).hasCauseInstanceOf(IllegalStateException.class);
     }
 }
