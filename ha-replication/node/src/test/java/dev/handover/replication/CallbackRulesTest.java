@@ -111,8 +111,7 @@ class CallbackRulesTest {
             eventLoop.shutdownNow();
         }
         Map<String, String> expected = new LinkedHashMap<>();
-        for (String one :
-                new String[] {"apply", "query", "onLeader", "onFollower", "snapshot", "read", "callback"}) {
+        for (String one : new String[] {"apply", "query", "onLeader", "onFollower", "snapshot", "read", "callback"}) {
             expected.put(one, "handover-.-apply"); // apply and onLeader also ran on b
         }
         expected.put("stage", "handover-a-stage-\\d+");

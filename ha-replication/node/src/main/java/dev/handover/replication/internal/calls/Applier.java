@@ -258,11 +258,11 @@ public final class Applier extends Worker implements Answer.Source {
     @Override
     public void checkMayWait() {
         if (isCallbackThread()) {
-            IllegalStateException mistake = new IllegalStateException(
-                    "thread "
-                            + Thread.currentThread().getName()
-                            + " runs state machines, readers and the callbacks of commands, so it must not wait for a future of the same node:"
-                            + " the answer could not come. What was submitted goes on. Chain the next step with thenCompose, or wait on a thread of your own");
+            IllegalStateException mistake = new IllegalStateException("thread "
+                    + Thread.currentThread().getName()
+                    + " runs state machines, readers and the callbacks of commands, so it must not wait"
+                    + " for a future of the same node: the answer could not come. What was submitted goes on."
+                    + " Chain the next step with thenCompose, or wait on a thread of your own");
             long now = environment.nanoTime();
             if (now - mistakeLoggedNanos > MISTAKE_EVERY_NANOS) {
                 // The caller may ignore the future that has the exception.
