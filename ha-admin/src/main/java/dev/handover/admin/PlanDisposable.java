@@ -54,7 +54,13 @@ final class PlanDisposable {
                                 "a failover if the leader is among them",
                                 "none, if one in-sync copy is left"),
                         List.of(link(ALL), "the groups stop, and return by themselves", lossWithAll()),
-                        List.of(link(AWAY), "no failover; writes fail, and after the store lease all calls", "none"),
+                        List.of(
+                                link(AWAY),
+                                "no failover; "
+                                        + (losing().isEmpty()
+                                                ? "writes fail, and after the store lease all calls"
+                                                : "calls fail, at the latest after the store lease"),
+                                "none"),
                         List.of(
                                 link(RESTORED),
                                 "the groups stop, and begin a new history by themselves",
@@ -69,11 +75,15 @@ final class PlanDisposable {
                         List.of(link(AGAIN), "the group begins empty", "all of that group")));
     }
 
-    private String lossWithAll() {
-        List<GroupId> losing = facts.groups().keySet().stream()
+    private List<GroupId> losing() {
+        return facts.groups().keySet().stream()
                 .filter(group -> profiles.isEmpty()
                         || profiles.stream().anyMatch(profile -> ClusterFacts.mayLoseWrites(profile, group)))
                 .toList();
+    }
+
+    private String lossWithAll() {
+        List<GroupId> losing = losing();
         return losing.isEmpty() ? "none" : "after a kill, up to the last second or two of " + codes(losing);
     }
 
@@ -104,8 +114,9 @@ final class PlanDisposable {
                 + " wait. If writes may be lost,"
                 + " an error in the new leader's log names the time of the restored state.");
         out.heading(2, AWAY);
-        out.paragraph("Bring the database back. **Restart no instance meanwhile**: a new one cannot join."
-                + " The groups continue by themselves.");
+        out.paragraph("Bring the database back. **Restart no instance meanwhile**: a new one cannot join"
+                + (losing().isEmpty() ? "" : ", and the archive lacks the latest changes")
+                + ". The groups continue by themselves.");
         out.heading(2, RESTORED);
         out.paragraph("**Leave the instances running**, because their copies are newer than the backup. They notice"
                 + " the older state, and continue from the most recent copy. Let the platform replace those that"

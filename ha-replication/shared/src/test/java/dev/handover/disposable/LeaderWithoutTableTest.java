@@ -69,8 +69,9 @@ class LeaderWithoutTableTest {
         assertThat(next.call(() -> next.shared.counter("c").get())).isEqualTo(2);
     }
 
-    @Test
-    void shouldNotHandBackToAPreferredMemberWithoutTheTable() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotHandBackToAPreferredMemberWithoutTheTable(boolean isIdle) {
         pods.settings = builder -> builder.priority(1);
         Pod preferred = pods.start(1).get(0);
         pods.settings = builder -> {};
@@ -79,7 +80,8 @@ class LeaderWithoutTableTest {
         other.put("k", "moved");
         long epoch = other.status(STATE).epoch();
 
-        writeFor(pods.all, 30);
+        writeFor(pods.all, isIdle ? 0 : 30);
+        pods.pass(30);
 
         assertThat(other.status(STATE).epoch()).isEqualTo(epoch);
         pods.database.heal();
@@ -124,6 +126,18 @@ class LeaderWithoutTableTest {
 
             assertThat(leader.status(STATE).epoch()).as("after %d ms", millis).isEqualTo(epoch);
         }
+    }
+
+    @Test
+    void shouldNotBeReadyAsANewLeaderThatAnswersNoRead() {
+        List<Pod> two = pods.start(2);
+        pods.pass(1);
+        pods.database.lock(ArchiveTable.NAME, any -> true);
+        two.get(0).process.kill();
+        pods.pass(5);
+
+        assertThat(two.get(1).status(STATE).stalled()).contains(ArchiveTable.NAME);
+        assertThat(two.get(1).node.internals().refusesOnlyCommands(STATE)).isFalse();
     }
 
     @Test

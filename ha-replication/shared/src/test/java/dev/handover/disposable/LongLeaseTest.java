@@ -196,8 +196,12 @@ class LongLeaseTest {
         assertThat(read).isNotDone();
         pods.database.thaw();
 
+        leader.node.internals().holdLongLease(STATE, true); // as an open switch from that colour does
         older.stop();
+        pods.pass(20);
+        assertThat(level(leader)).isLessThan(FeatureLevels.LONG_LEASE);
 
+        leader.node.internals().holdLongLease(STATE, false);
         pods.await(ofSeconds(20), "the level rises", () -> level(leader) == FeatureLevels.LONG_LEASE);
         assertThat(leader.status(JOB).configuration().featureLevel()).isLessThan(FeatureLevels.SHARED_STATE);
     }

@@ -43,9 +43,17 @@ class UpgradeUnderLoadTest {
     private final List<String> sessions = new ArrayList<>();
 
     @AfterEach
-    void killAll() {
-        running.forEach(one -> one.access.sever());
+    void stop() {
         running.forEach(one -> one.instance.close());
+        running.clear();
+    }
+
+    private void killAll() {
+        running.forEach(one -> one.access.sever());
+        running.stream() // each waits for the database
+                .map(one -> CompletableFuture.runAsync(one.instance::close, task -> new Thread(task).start()))
+                .toList()
+                .forEach(CompletableFuture::join);
         running.clear();
     }
 
@@ -102,7 +110,6 @@ class UpgradeUnderLoadTest {
             Await.until("the table has the state", () -> hasRows("shared/%"));
 
             killAllAndCheck(DatabaseNode::new);
-            killAll();
         }
     }
 
@@ -117,7 +124,7 @@ class UpgradeUnderLoadTest {
             Await.until("today's node leads", today::leads);
 
             killAllAndCheck(earlier);
-            killAll();
+            stop();
         }
     }
 

@@ -22,6 +22,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -42,6 +43,7 @@ final class Participant {
     private final HookThread hooks;
     private final ReportWriter writer;
     private final GroupSetting<Boolean> levelHeld;
+    private final GroupSetting<Boolean> longLeaseHeld;
     private final ReplicaHealth replicas;
     private final boolean asksWhenIdle;
     private final List<String> ignoredSignals;
@@ -85,6 +87,7 @@ final class Participant {
         this.balancer = balancer;
         this.asksWhenIdle = asksWhenIdle;
         levelHeld = new GroupSetting<>(instance.node()::holdFeatureLevel);
+        longLeaseHeld = new GroupSetting<>(instance.node().internals()::holdLongLease);
         replicas = new ReplicaHealth(instance);
         guardHistory = new GuardHistory(instance.now());
         askedNanos = instance.now() - REFRESH.toNanos();
@@ -139,17 +142,17 @@ final class Participant {
     }
 
     /**
-     * Returns whether both colours can read the newer commands of shared state. A hold would then only keep the new
-     * version from using them, so that it could never pass its bake time. No level rises beyond a running colour.
+     * Returns whether both colours can read this level. A hold would then only keep the new version from using it.
+     * Without the newer commands of shared state, it might never pass its bake time.
      */
-    private static boolean allReadSharedState(Switching current, Evidence evidence) {
+    private static boolean allRead(int level, Switching current, Evidence evidence) {
         Collection<InstanceReport> reports = evidence.reports().values();
         return evidence.complete()
                 && evidence.reports()
                         .keySet()
                         .containsAll(current.participants().keySet())
                 && reports.stream().anyMatch(report -> report.colour().equals(current.from()))
-                && reports.stream().allMatch(report -> report.featureLevel() > FeatureLevels.SHARED_STATE);
+                && reports.stream().allMatch(report -> report.featureLevel() >= level);
     }
 
     void tick(@Nullable SwitchRecord record, Evidence evidence) {
@@ -181,7 +184,9 @@ final class Participant {
         }
         shareWantedVersion(record.versions().wanted(), covered);
         Switching current = record.open();
-        levelHeld.apply(covered, current != null && current.mayGoBack() && !allReadSharedState(current, evidence));
+        IntPredicate holds = level -> current != null && current.mayGoBack() && !allRead(level, current, evidence);
+        longLeaseHeld.apply(covered, holds.test(FeatureLevels.LONG_LEASE));
+        levelHeld.apply(covered, holds.test(FeatureLevels.SHARED_STATE));
         hooks.tick();
         if (current == null) {
             if (step != null) {

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The balance and the cost of partitions on disposable instances with default settings. */
@@ -37,6 +38,7 @@ class DisposablePartitionsTest {
     private final ArchiveStore archive = new DatabaseArchiveStore(database.dataSource(simulator.world()), "shop");
     private final List<Instance> running = new ArrayList<>();
     private int started;
+    private boolean writesThrough = true;
     private boolean hasState = true;
     private Consumer<HaNode> beforePartitions = node -> {};
 
@@ -51,6 +53,7 @@ class DisposablePartitionsTest {
         for (int i = 0; i < instances; i++) {
             SimulatedProcess process = simulator.newProcess("n" + ++started);
             HaNode node = HaNode.builder()
+                    .writeThrough(writesThrough)
                     .database(database.dataSource(process), "shop")
                     .transport(network.transport(process, process.toString(), 7101))
                     .temporaryDirectory(process.mount(new SimulatedDisk()))
@@ -212,8 +215,11 @@ class DisposablePartitionsTest {
         assertThat(running).allMatch(one -> one.tasks.get() == 1);
     }
 
-    @Test
-    void shouldListTheArchiveOnceOnEachOtherInstanceForARareWrite() {
+    /** Write-through adds an insert and a delete, each for the command and for its record of outcomes. */
+    @ParameterizedTest
+    @CsvSource({"false, 3", "true, 7"})
+    void shouldListTheArchiveOnceOnEachOtherInstanceForARareWrite(boolean through, int statements) {
+        writesThrough = through;
         start(3, 1);
         pass(10);
         long before = database.statements(ArchiveTable.NAME);
@@ -221,12 +227,13 @@ class DisposablePartitionsTest {
         running.get(0).partitions.submit("key", new byte[1]).join();
         pass(10);
 
-        assertThat(database.statements(ArchiveTable.NAME) - before).isEqualTo(3);
+        assertThat(database.statements(ArchiveTable.NAME) - before).isEqualTo(statements);
     }
 
     @Test
     @Tag(Tier.EXTENDED)
     void shouldNeedTwoStatementsForEachWriteToManyPartitionsAndReplaceAnUploader() {
+        writesThrough = false;
         start(3, 160);
         writeFortyASecond(10);
         long before = database.statements();

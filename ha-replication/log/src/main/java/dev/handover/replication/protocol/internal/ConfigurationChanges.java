@@ -210,7 +210,8 @@ final class ConfigurationChanges {
                 && group.configuration.inSync().size() > 1
                 && group.configuration.featureLevel() < FeatureLevels.LONG_LEASE
                 && Math.min(state.options.featureLevel(), state.announcedLevel) >= FeatureLevels.LONG_LEASE
-                && !state.featureLevelHeld;
+                && !state.featureLevelHeld
+                && !state.longLeaseHeld;
     }
 
     /** R20: returns the level that is wanted, and that all replicas can read. */

@@ -212,6 +212,9 @@ public sealed interface Event {
     /** The highest level that all nodes can read which have announced a replica (R20). */
     record AnnouncedLevel(int level) implements Hint {}
 
+    /** Whether a colour that may become live again cannot read {@link FeatureLevels#LONG_LEASE} (R20). */
+    record HoldLongLease(boolean held) implements Hint {}
+
     /** Whether nodes of the other site hold {@link FeatureLevels#SHARED_STATE} back (R20). */
     record OtherSiteOlder(boolean older) implements Hint {}
 

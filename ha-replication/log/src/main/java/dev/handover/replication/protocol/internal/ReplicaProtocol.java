@@ -138,6 +138,8 @@ public final class ReplicaProtocol {
             }
         } else if (hint instanceof Event.AnnouncedLevel announced) {
             state.announcedLevel = announced.level();
+        } else if (hint instanceof Event.HoldLongLease hold) {
+            state.longLeaseHeld = hold.held();
         } else if (hint instanceof Event.OtherSiteOlder site) {
             state.otherSiteIsOlder = site.older();
         } else if (hint instanceof Event.TableAway table) {

@@ -72,6 +72,8 @@ final class ReplicaState {
 
     /** R20: the feature level must not rise while this is set. */
     boolean featureLevelHeld;
+
+    boolean longLeaseHeld;
     /** R20: the highest level that all nodes can read which have announced a replica. */
     int announcedLevel = FeatureLevels.HIGHEST;
     /** R20, W4: a node of the other site cannot read that level, or has not been heard yet. */

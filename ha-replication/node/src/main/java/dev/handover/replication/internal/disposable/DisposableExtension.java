@@ -487,7 +487,7 @@ public final class DisposableExtension implements NodeExtension {
         }
 
         private synchronized void reportTable() {
-            if (progress.isStoreAway() != isTableAway) {
+            if ((rows.isUnproven() || progress.isStoreAway()) != isTableAway) {
                 isTableAway = !isTableAway;
                 replica.post(new Event.TableAway(isTableAway));
             }

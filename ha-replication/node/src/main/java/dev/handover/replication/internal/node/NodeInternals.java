@@ -13,6 +13,7 @@ import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.runs.JobPort;
 import dev.handover.replication.internal.runs.NodeRuns;
 import dev.handover.replication.internal.threads.Worker;
+import dev.handover.replication.protocol.internal.Event;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -100,6 +101,14 @@ public final class NodeInternals {
     public boolean refusesOnlyCommands(GroupId group) {
         Replica replica = runtime.replica(group);
         return replica != null && replica.board().refusesOnlyCommands();
+    }
+
+    /** Keeps a group that this node leads from rising to the feature level of the long store lease. */
+    public void holdLongLease(GroupId group, boolean hold) {
+        Replica replica = runtime.replica(group);
+        if (replica != null) {
+            replica.post(new Event.HoldLongLease(hold));
+        }
     }
 
     /** Lets this node lead the group only while no other one can, because it would not run the group's jobs. */

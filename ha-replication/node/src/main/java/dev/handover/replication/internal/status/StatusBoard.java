@@ -198,7 +198,7 @@ public final class StatusBoard {
 
     /** Returns whether this leader refuses commands for lack of the archive, and still answers reads. Any thread. */
     public boolean refusesOnlyCommands() {
-        return stall.refusesOnlyCommands();
+        return stall.refusesOnlyCommands() && standing().role() == Role.LEADER;
     }
 
     /** Returns the last published commit index. Any thread. */

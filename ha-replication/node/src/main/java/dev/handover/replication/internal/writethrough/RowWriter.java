@@ -69,6 +69,9 @@ public final class RowWriter {
     // Guarded by this.
     private @Nullable Rows rows;
     private boolean isWriting;
+    /** L7: a write has failed or hung, and no commit has succeeded since. */
+    private boolean isUnproven;
+
     private boolean isDeleting;
     private long retryNanos;
     private String problem = "";
@@ -128,6 +131,7 @@ public final class RowWriter {
             }
         } else {
             problem = "";
+            isUnproven = false;
             of.writes.remove(write);
             of.storedIndex = write.lastIndex == 0 ? of.begun.index() : write.lastIndex;
             if (write.lastIndex > 0) {
@@ -210,12 +214,20 @@ public final class RowWriter {
         return hasState && oldest != null && nowNanos - oldest.sinceNanos >= stuckNanos;
     }
 
-    /** L7: returns whether a write keeps failing or gets no answer. One that only waits behind others does not count. */
+    /** L7: returns whether a write keeps failing, or waits on a connection that completes no statement. */
     public synchronized boolean cannotStore(long nowNanos) {
         Write oldest = oldestWrite();
-        return oldest != null
+        boolean cannot = oldest != null
                 && nowNanos - oldest.sinceNanos >= CANNOT_STORE_NANOS
                 && (!problem.isEmpty() || table.silentNanos() >= CANNOT_STORE_NANOS);
+        isUnproven |= cannot;
+        return cannot;
+    }
+
+    /** L7: returns whether this replica could not store as the leader, and has not committed to the table since. */
+    public synchronized boolean isUnproven() {
+        isUnproven = isUnproven && (oldestWrite() != null || !table.canStore());
+        return isUnproven;
     }
 
     private @Nullable Write oldestWrite() {
