@@ -11,7 +11,9 @@ import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.ArchiveStores;
 import dev.handover.archive.rehearsal.Rehearsal;
 import dev.handover.event.HaEvent;
+import dev.handover.harness.Child;
 import dev.handover.harness.PostgresServer;
+import dev.handover.harness.Program;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
@@ -36,6 +38,7 @@ import java.util.Properties;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -76,7 +79,7 @@ class DisasterTableTest {
 
     @BeforeAll
     static void startServer(@TempDir Path files) throws IOException {
-        server = new PostgresServer(files);
+        server = PostgresServer.durable(files, "127.0.0.1");
     }
 
     @AfterAll
@@ -332,5 +335,40 @@ class DisasterTableTest {
                     .out()
                     .contains("No write is lost"));
         }
+    }
+
+    @Test
+    void shouldNotClaimThatNothingIsLostIfTheDatabaseDoesNotSync(@TempDir Path files) throws Exception {
+        writesThrough = true;
+        try (PostgresServer unsynced = new PostgresServer(files)) {
+            url = unsynced.url();
+            try (Child killed = Program.java(DisasterTableTest.class)
+                    .with(url, backup, directory.toString())
+                    .start()) {
+                killed.awaitLine("written");
+                killed.killTree();
+            }
+            assertThat(start().map("prices").get("tea")).isEqualTo("3");
+            Function<String, String> tool =
+                    command -> Ran.command("", command, "--database", url, "--cluster", "orders")
+                            .out();
+
+            Await.until("the restart is recorded", () -> tool.apply("proofs").contains("process killed: missed"));
+            assertThat(tool.apply("proofs")).doesNotContain("0 lost");
+            assertThat(tool.apply("plan")).contains("return by themselves | after a kill");
+            stop();
+        }
+    }
+
+    /** Runs an instance that writes through, with the database, the archive and the directory in the arguments. */
+    public static void main(String[] arguments) throws Exception {
+        DisasterTableTest instance = new DisasterTableTest();
+        instance.url = arguments[0];
+        instance.backup = arguments[1];
+        instance.directory = Path.of(arguments[2]);
+        instance.writesThrough = true;
+        instance.start().map("prices").put("tea", "3");
+        System.out.println("written");
+        instance.node.awaitClosed();
     }
 }

@@ -18,6 +18,9 @@ public enum ChangeKind {
     RESTART,
     OTHER;
 
+    /** The reason of a {@link #RESTART} with everything that the last leader had written through. */
+    public static final String FROM_DATABASE = "continued from the database";
+
     /** Returns the kind of a stored reason. */
     public static ChangeKind of(String reason) {
         if (reason.startsWith("transfer from ")) {
@@ -33,7 +36,7 @@ public enum ChangeKind {
         } else if (reason.equals("continued after an orderly stop")) {
             return REOPENING;
         }
-        return reason.startsWith("restarted") || reason.equals("continued from the database") ? RESTART : OTHER;
+        return reason.startsWith("restarted") || reason.equals(FROM_DATABASE) ? RESTART : OTHER;
     }
 
     /** Returns whether the leader has handed over. */

@@ -102,7 +102,7 @@ class DeploymentPageIT {
                 .under(network.on(host))
                 .in(directory)
                 .limit(START)
-                .env("SPRING_DATASOURCE_URL", "jdbc:h2:./shop;WRITE_DELAY=0");
+                .env("SPRING_DATASOURCE_URL", "jdbc:h2:./shop");
         Pattern.compile("name: (HANDOVER_\\w+), value: \"?([^\"}]+)")
                 .matcher(manifest.replace("value: 5s", "value: 0s"))
                 .results()

@@ -94,7 +94,7 @@ public class NightlyJobPageIT {
         Server database = Server.createTcpServer("-tcpPort", "0", "-ifNotExists", "-baseDir", directory.toString())
                 .start();
         JdbcDataSource source = new JdbcDataSource();
-        source.setURL("jdbc:h2:tcp://127.0.0.1:" + database.getPort() + "/./shop;DB_CLOSE_DELAY=-1;WRITE_DELAY=0");
+        source.setURL("jdbc:h2:tcp://127.0.0.1:" + database.getPort() + "/./shop;DB_CLOSE_DELAY=-1");
         try (ConfigurationStore store = new DatabaseStore(source, "billing")) {
             JdbcTemplate jdbc = new JdbcTemplate(source);
             jdbc.execute("CREATE ALIAS BILL FOR '" + NightlyJobPageIT.class.getName() + ".bill'");

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  *       leader until it was suspected, until the new one won, and until it served.
  *   <li>{@code readMicros}: the same until callers were served, if a read or the loss of the live colour has shown it.
  *   <li>{@code knownIndex}, {@code lostEntries}: how far the observer knew the log, and how much of that was lost.
- *   <li>{@code targetMicros}, {@code result}: the target, if there is one, and whether it was met.
+ *   <li>{@code targetMicros}, {@code result}: the target, if there is one, and whether it was met. The result
+ *       {@code writes may be lost} means that entries after {@code knownIndex} may be missing.
  *   <li>{@code inSyncBefore}, {@code inSyncAfter}: the nodes with a copy before and after.
  *   <li>{@code untested}: failures about which the record says nothing.
  *   <li>{@code drillNumber}, {@code askedBy}: the drill that caused the event, and who requested it.

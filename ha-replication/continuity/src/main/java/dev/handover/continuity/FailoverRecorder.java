@@ -85,6 +85,7 @@ final class FailoverRecorder implements Recorder {
     private final AvailabilityProbe reads;
     private volatile Function<GroupId, @Nullable CompletableFuture<?>> reader = group -> null;
     private volatile @Nullable Function<NodeId, CompletableFuture<Duration>> silence;
+    private volatile Supplier<@Nullable String> unsafeSetting = () -> null;
     private final CoalescingTimer look;
     private final SharedRecord<AuditTrail> trail;
     private final IncidentReporter incidents;
@@ -189,6 +190,11 @@ final class FailoverRecorder implements Recorder {
     @Override
     public void silenceFrom(Function<NodeId, CompletableFuture<Duration>> source) {
         silence = source;
+    }
+
+    @Override
+    public void unsafeSettingFrom(Supplier<@Nullable String> source) {
+        unsafeSetting = source;
     }
 
     @Override
@@ -408,6 +414,7 @@ final class FailoverRecorder implements Recorder {
             for (LeaderHistory history : groups.values()) {
                 wait = Math.min(wait, history.collect(now, peers, reads, colours, nowNanos, due));
             }
+            due.replaceAll(failover -> failover.withUnsafeSetting(unsafeSetting.get()));
             wait = Math.min(wait, observations.collect(now, nowNanos, due));
             if (due.isEmpty() && exists) {
                 againNanos = wait;
@@ -457,10 +464,7 @@ final class FailoverRecorder implements Recorder {
         for (Failover failover : recorded) {
             String measured = failover.measured() == null
                     ? "not measured"
-                    : failover.measured().recoveryMicros() / 1000 + " ms, "
-                            + (failover.mayHaveLostWrites()
-                                    ? "writes may be"
-                                    : failover.measured().lostEntries()) + " lost";
+                    : failover.measured().recoveryMicros() / 1000 + " ms, " + failover.loss();
             if (!FailureKinds.changesLeader(failover.failure())) {
                 LOG.info(
                         "[{} {}] recorded {}: {}, {}; checkpoint {}",

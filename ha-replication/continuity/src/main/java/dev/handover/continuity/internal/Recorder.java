@@ -48,6 +48,9 @@ public interface Recorder extends Consumer<HaEvent>, Continuity.Source, AutoClos
     /** Sets the source of the time since a node's last sign of life in the store. Call it before {@link #start}. */
     void silenceFrom(Function<NodeId, CompletableFuture<Duration>> source);
 
+    /** Sets the source of the setting with which the store can lose commits. Call it before {@link #start}. */
+    void unsafeSettingFrom(Supplier<@Nullable String> source);
+
     /** Sets the clock that this node compares with those of the others. Call it before {@link #start}. */
     void clock(LongSupplier millis);
 

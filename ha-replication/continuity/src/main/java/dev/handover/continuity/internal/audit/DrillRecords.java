@@ -253,22 +253,23 @@ public final class DrillRecords {
     public static DrillReport judged(
             Begun begun, @Nullable Failover failover, @Nullable Duration target, @Nullable Duration longestGap) {
         Measured measured = failover == null ? null : failover.measured();
-        if (measured == null) {
+        if (failover == null || measured == null) {
             String what = "no node has " + (failover == null ? "recorded" : "measured") + " the failover";
             return begun.ended(Outcome.MISSED, longestGap, what);
         }
         Duration recovery = Duration.of(measured.recoveryMicros(), ChronoUnit.MICROS);
         String instead =
                 target != null && recovery.compareTo(target) > 0 ? " instead of " + target.toMillis() + " ms" : "";
+        boolean isLossUnknown = failover.mayHaveLostWrites();
         return new DrillReport(
                 begun.kind(),
                 begun.group(),
                 begun.number(),
                 begun.at(),
-                measured.lostEntries() > 0 || !instead.isEmpty() ? Outcome.MISSED : Outcome.PASSED,
+                isLossUnknown || measured.lostEntries() > 0 || !instead.isEmpty() ? Outcome.MISSED : Outcome.PASSED,
                 recovery,
-                measured.lostEntries(),
+                isLossUnknown ? null : measured.lostEntries(),
                 longestGap,
-                Math.max(1, recovery.toMillis()) + " ms" + instead + ", " + measured.lostEntries() + " lost");
+                Math.max(1, recovery.toMillis()) + " ms" + instead + ", " + failover.loss());
     }
 }

@@ -4,6 +4,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.continuity.Failure;
 import dev.handover.evidence.internal.FlatJson;
+import dev.handover.internal.ChangeKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -47,6 +48,9 @@ public record Failover(
      */
     private static final Duration SAME_OUTAGE = Duration.ofMinutes(1);
 
+    /** Begins a stored detail, so it must not be reworded. */
+    private static final String FROM_UNSAFE_DATABASE = "continued from a database that can lose commits, because of ";
+
     /**
      * The observer's measurements with its monotonic clock. Times are in microseconds since the observer noticed that
      * the old leader was lost, or had given up the leadership.
@@ -87,7 +91,20 @@ public record Failover(
 
     /** Returns whether the group has continued from a copy that may lack an unknown number of writes. */
     public boolean mayHaveLostWrites() {
-        return detail.startsWith("restarted with the state of");
+        return detail.startsWith("restarted with the state of") || detail.startsWith(FROM_UNSAFE_DATABASE);
+    }
+
+    /** Returns this failover as it is recorded if the database can lose commits with this setting; null for none. */
+    public Failover withUnsafeSetting(@Nullable String setting) {
+        return setting == null || !detail.equals(ChangeKind.FROM_DATABASE)
+                ? this
+                : new Failover(
+                        failure, drill, group, from, to, epoch, at, measured, FROM_UNSAFE_DATABASE + setting, observer);
+    }
+
+    /** Returns the loss of a measured failover in words, such as {@code 0 lost}. */
+    public String loss() {
+        return (measured == null || mayHaveLostWrites() ? "writes may be" : measured.lostEntries) + " lost";
     }
 
     /** Returns this failover, after whose new leader the callers have waited for another time. */

@@ -63,7 +63,7 @@ public final class FailoverFields {
         fields.put("kind", failover.failure() == Failure.HAND_OVER ? "planned" : "real");
         Duration target = scope.targets().recovery().get(failover.failure());
         fields.put("targetMicros", target == null ? null : TimeUnit.NANOSECONDS.toMicros(target.toNanos()));
-        fields.put("result", result(failover.measured(), target));
+        fields.put("result", result(failover, target));
         NavigableMap<Long, String> epochs = inSync.getOrDefault(failover.group(), new TreeMap<>());
         fields.put("inSyncBefore", value(epochs.lowerEntry(failover.epoch())));
         fields.put("inSyncAfter", epochs.get(failover.epoch()));
@@ -83,11 +83,14 @@ public final class FailoverFields {
         return entry == null ? null : entry.getValue();
     }
 
-    private static String result(@Nullable Measured measured, @Nullable Duration target) {
+    private static String result(Failover failover, @Nullable Duration target) {
+        Measured measured = failover.measured();
         if (measured == null) {
             return "not measured";
         } else if (measured.lostEntries() > 0) {
             return "entries lost";
+        } else if (failover.mayHaveLostWrites()) {
+            return failover.loss();
         }
         boolean isLate = target != null && measured.recoveryMicros() > TimeUnit.NANOSECONDS.toMicros(target.toNanos());
         return isLate ? "target missed" : "survived";

@@ -254,7 +254,7 @@ public final class LeaderHistory {
                 identity.epoch(),
                 Instant.ofEpochMilli(identity.atMillis()),
                 led.isSiteLost() ? null : seen.measured(from, peers, reads),
-                led.isSiteLost() ? led.reason() : seen.detail(), // the reason has the most that was lost
+                led.isSiteLost() || led.isRestart() ? led.reason() : seen.detail(), // the reason says what may be lost
                 self);
     }
 

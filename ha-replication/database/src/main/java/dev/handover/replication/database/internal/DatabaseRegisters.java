@@ -1,6 +1,7 @@
 package dev.handover.replication.database.internal;
 
 import dev.handover.Registration;
+import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Reachability;
 import dev.handover.internal.Environment;
 import dev.handover.logging.internal.Loggers;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Registers in a table. Takes requests from any thread, and handles them on the store's thread. */
@@ -51,6 +53,16 @@ public final class DatabaseRegisters extends TurnThread implements PolledRegiste
     /** Returns the registers of a {@code DatabaseStore}. */
     public static DatabaseRegisters of(PolledRegisters.Holder store) {
         return (DatabaseRegisters) store.registers();
+    }
+
+    /**
+     * Returns the name of the setting with which a store's database can lose commits. It is null for a safe database,
+     * for other stores, and before the first answer of the database.
+     */
+    public static @Nullable String unsafeSetting(ConfigurationStore store) {
+        return store instanceof PolledRegisters.Holder database
+                ? of(database).source.safety().unsafeSetting()
+                : null;
     }
 
     private void notConnected(DatabaseException failure) {

@@ -175,15 +175,6 @@ public final class JdbcConnection implements AutoCloseable {
         }
     }
 
-    void warnOfGalera() throws SQLException {
-        if (dialect.isMySqlFamily()
-                && !text("SHOW VARIABLES WHERE Variable_name = 'wsrep_on' AND Value = 'ON'")
-                        .isEmpty()) {
-            LOG.warn("The database is a Galera cluster (wsrep_on=ON). Its reads can be outdated, so two nodes can lead"
-                    + " at once. Use another store; see docs/operations/database.md#which-set-ups-are-safe");
-        }
-    }
-
     void checkEarlierTables(String cluster) throws SQLException, DatabaseException {
         if (dialect == Dialect.POSTGRESQL && !hadAutoCommit) {
             EarlierTables.check(connection, cluster);
@@ -232,7 +223,7 @@ public final class JdbcConnection implements AutoCloseable {
         return "innodb_lock_wait_timeout = " + rowSeconds + ", lock_wait_timeout = " + tableSeconds;
     }
 
-    private void execute(String sql) throws SQLException {
+    void execute(String sql) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute(sql);
         }
@@ -329,6 +320,9 @@ public final class JdbcConnection implements AutoCloseable {
             // A privileged user can write there. A condition in the change would be false on the replicas.
             aborted = true;
             throw new SQLException(SqlErrors.readOnly().reason());
+        } else if (dialect == Dialect.H2 && CommitSafety.endWriteDelay(this)) {
+            // With AUTO_SERVER, the driver opens the file again behind the same connection when its server has ended.
+            throw new SQLException("H2 has opened its file again, and may have lost this change");
         }
         return rows;
     }

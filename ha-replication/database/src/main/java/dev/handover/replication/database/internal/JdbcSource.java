@@ -28,6 +28,7 @@ public final class JdbcSource {
     private final Environment environment;
     private final ApplicationPool pool;
     private final TableLocation location;
+    private final CommitSafety safety = new CommitSafety();
     private final Map<String, OwnStatements> statements = new ConcurrentHashMap<>();
 
     // Guarded by this.
@@ -54,6 +55,10 @@ public final class JdbcSource {
         return location;
     }
 
+    CommitSafety safety() {
+        return safety;
+    }
+
     /** Returns the qualified name of the archive's table. Call it after a connection was borrowed. */
     public String archiveTable() {
         return location.schemas().archiveTable();
@@ -74,6 +79,7 @@ public final class JdbcSource {
                 boolean isReady = false;
                 try {
                     connection.adjust();
+                    safety.check(connection);
                     isReady = location.enter(connection, cluster);
                 } finally {
                     if (!isReady) {

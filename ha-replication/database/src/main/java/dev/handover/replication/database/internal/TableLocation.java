@@ -63,7 +63,6 @@ final class TableLocation {
             if (choice == null) {
                 return false;
             }
-            connection.warnOfGalera();
             chosen.compareAndSet(null, choice);
         }
         String database = Schemas.databaseOf(connection);

@@ -6,7 +6,8 @@
  * <ol>
  *   <li>{@code StoreTable} has the statements, as a blocking port. {@code JdbcStoreTable} implements it with {@code
  *       JdbcConnection}, {@code Dialect} and {@code SqlErrors}, which other tables use, too. {@code JdbcSource}
- *       borrows the connections, and {@code TableLocation} keeps them to one schema.
+ *       borrows the connections, {@code CommitSafety} checks their server, and {@code TableLocation} keeps them to
+ *       one schema.
  *   <li>{@code KeptConnection} runs one statement at a time on a {@code ConnectionThread}, and replaces connections
  *       as {@code ConnectionLife} decides.
  *   <li>{@code DatabaseRegisters} takes requests from any thread. On its one thread, {@code Dispatcher} chooses the

@@ -79,6 +79,7 @@ public final class ContinuityExtension implements NodeExtension {
         if (node.options().recordsFailovers()) {
             if (node.options().isDisposable() && node.configurationStore() instanceof DatabaseStore database) {
                 recorder.silenceFrom(leader -> LastRenewal.age(DatabaseRegisters.of(database), leader));
+                recorder.unsafeSettingFrom(() -> DatabaseRegisters.unsafeSetting(database));
             }
             node.events().subscribe(recorder);
             node.colours().reportLiveInstancesTo((service, covers, instances) -> {

@@ -4,6 +4,7 @@ import dev.handover.GroupId;
 import dev.handover.continuity.Profiles;
 import dev.handover.continuity.internal.risk.ClusterFacts;
 import dev.handover.continuity.internal.risk.RiskText;
+import dev.handover.replication.database.internal.DatabaseRegisters;
 import dev.handover.replication.internal.node.NodeRuntime;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.settings.Guarantees;
@@ -43,6 +44,9 @@ final class PublishedGuarantees {
     }
 
     private static String losing(NodeRuntime node) {
+        if (DatabaseRegisters.unsafeSetting(node.configurationStore()) != null) {
+            return "*";
+        }
         List<String> names = withState(node)
                 .filter(replica -> replica.guarantees().writes() != Guarantees.Writes.DATABASE)
                 .map(replica -> replica.group().value())
