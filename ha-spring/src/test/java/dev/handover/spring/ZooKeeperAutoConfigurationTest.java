@@ -90,6 +90,31 @@ class ZooKeeperAutoConfigurationTest {
         }
     }
 
+    @Test
+    @Tag(Tier.SYSTEM)
+    void shouldNotStartInTheClusterOfAnotherApplication(@TempDir Path files) throws Exception {
+        try (EmbeddedZooKeeper server =
+                EmbeddedZooKeeper.builder().dataDirectory(files).start()) {
+            ApplicationContextRunner named =
+                    complete().withPropertyValues("handover.zookeeper.connect-string=" + server.connectString());
+            ApplicationContextRunner payroll = named.withPropertyValues("spring.application.name=payroll");
+
+            named.withPropertyValues("spring.application.name=shop")
+                    .run(context -> assertThat(context).hasSingleBean(HaNode.class));
+
+            payroll.run(context -> assertThat(context)
+                    .getFailure()
+                    .hasMessageContainingAll("handover.cluster", "'shop'", "'payroll'"));
+            payroll.withPropertyValues("handover.cluster=payroll")
+                    .run(context -> assertThat(context).hasSingleBean(HaNode.class));
+            named.withPropertyValues(
+                            "spring.application.name=shop-green",
+                            "handover.blue-green.service=shop",
+                            "handover.blue-green.colour=green")
+                    .run(context -> assertThat(context).hasSingleBean(HaNode.class));
+        }
+    }
+
     private static ApplicationContextRunner in(
             ApplicationContextRunner application, CuratorFramework client, String namespace) {
         return application.withInitializer(

@@ -77,6 +77,9 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
     private final ZooKeeperMembership membership;
     private final ZooKeeperRecords records;
     private final Map<NodeId, NodeStore> nodes = new HashMap<>();
+    /** The names with which the default cluster is still to be claimed; empty afterwards, and for a named cluster. */
+    private volatile List<String> unclaimed;
+
     private boolean closed;
     private volatile CompletableFuture<Boolean> tidying = CompletableFuture.completedFuture(false);
 
@@ -84,6 +87,7 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
         this.connectString = connectString;
         cluster = builder.cluster;
         isNamedByApplication = builder.naming.isNamedByApplication;
+        unclaimed = builder.namesCluster ? List.of() : builder.naming.application;
         tls = builder.tls;
         namespace = builder.naming.namespace == null
                 ? null
@@ -354,14 +358,27 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
      * group.
      */
     CompletableFuture<Boolean> claim(GroupId group, ReplicaId replica, String cluster, boolean isElection) {
-        return internals()
-                .claimNamespace()
+        return claimCluster()
                 .thenCompose(refusal -> refusal.isEmpty()
                         ? unlessInDefaultCluster(group)
                         : CompletableFuture.failedFuture(new StoreRefusedException(refusal)))
                 .thenCompose(own -> session.submit(new ClaimGroup(session, paths, group, replica, cluster, isElection)))
                 .thenCompose(
                         claimed -> membership.undisputed(replica.node(), group).thenApply(alone -> claimed));
+    }
+
+    private CompletableFuture<String> claimCluster() {
+        List<String> names = unclaimed;
+        CompletableFuture<String> application = names.isEmpty()
+                ? CompletableFuture.completedFuture("")
+                : session.submit(new ClaimApplication(session, paths, names));
+        return application.thenCompose(refusal -> {
+            if (!refusal.isEmpty()) {
+                return CompletableFuture.completedFuture(refusal);
+            }
+            unclaimed = List.of();
+            return namespace == null ? CompletableFuture.completedFuture("") : namespace.make(records);
+        });
     }
 
     /** An application that gives up its disks must not elect a second leader for its jobs under a new path. */
@@ -389,8 +406,8 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
     public ZooKeeperInternals internals() {
         return new ZooKeeperInternals() {
             @Override
-            public CompletableFuture<String> claimNamespace() {
-                return namespace == null ? CompletableFuture.completedFuture("") : namespace.make(records);
+            public CompletableFuture<String> claimCluster() {
+                return ZooKeeperConfigurationStore.this.claimCluster();
             }
 
             @Override
@@ -450,7 +467,8 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
         /**
          * Sets the znode below which everything is stored; default {@code handover}. Several names may be joined by
          * slashes. Applications that share a ZooKeeper need different ones, or connect strings with different chroots;
-         * {@code HaNode.Builder.cluster} does not separate them here.
+         * {@code HaNode.Builder.cluster} does not separate them here. The default belongs to the first application
+         * that uses it. An application in plain Java has no name, so two of them are not distinguished.
          */
         public Builder cluster(String newCluster) {
             cluster = newCluster;

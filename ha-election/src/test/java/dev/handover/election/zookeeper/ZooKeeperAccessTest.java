@@ -12,6 +12,7 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.handover.Await;
 import dev.handover.FreePort;
 import dev.handover.GroupId;
+import dev.handover.ProjectFiles;
 import dev.handover.Tier;
 import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.ConfigurationStore;
@@ -210,6 +211,59 @@ class ZooKeeperAccessTest {
     }
 
     @Test
+    void shouldAdmitOnlyOneOfTheApplicationsThatStartTogetherInTheDefaultCluster() throws Exception {
+        List<String> names = List.of("shop", "payroll", "");
+        List<ZooKeeperConfigurationStore> stores =
+                names.stream().map(name -> named("/race", name).build()).toList();
+        try {
+            List<CompletableFuture<String>> claims = stores.stream()
+                    .map(store -> store.internals().claimCluster())
+                    .toList();
+            assertThat(claims).filteredOn(claim -> claim.join().isEmpty()).hasSize(1);
+        } finally {
+            stores.forEach(ZooKeeperConfigurationStore::close);
+        }
+    }
+
+    @Test
+    void shouldRefuseTheReplicasOfAnotherApplicationUnlessTheClusterIsNamed() throws Exception {
+        boot(named("/claimed", "").cluster("handover")); // leaves no claim, as preview 12
+        boot(named("/claimed", "shop"));
+        boot(named("/claimed", "shop"));
+
+        for (String other : List.of("payroll", "")) {
+            assertThatThrownBy(() -> boot(named("/claimed", other)))
+                    .cause()
+                    .isInstanceOf(StoreRefusedException.class)
+                    .hasMessageContainingAll("'shop'", "handover.cluster");
+            boot(named("/claimed", other).cluster("handover"));
+        }
+    }
+
+    @Test
+    void shouldLetARenamedApplicationKeepItsGroupsAfterTheStepInTheRefusal() throws Exception {
+        boot(named("/renamed", "shop"));
+        String path = refusal(named("/renamed", "store")).replaceFirst(".*zkCli.sh: delete ", "");
+        assertThat(ProjectFiles.page("operations/zookeeper.md")).contains("delete " + path.replace("/renamed", ""));
+        try (CuratorFramework client = curator().build()) {
+            client.start();
+            client.delete().forPath(path);
+        }
+
+        try (ZooKeeperConfigurationStore store = named("/renamed", "store").build()) {
+            assertThat(Await.get(store.internals().claimCluster())).isEmpty();
+            assertThat(Await.get(store.groups())).containsExactly(GROUP);
+        }
+        assertThat(refusal(named("/renamed", "shop"))).contains("belongs to the application 'store'");
+    }
+
+    private static ZooKeeperConfigurationStore.Builder named(String chroot, String application) {
+        var builder = ZooKeeperConfigurationStore.builder(server.connectString() + chroot);
+        builder.internals().application = List.of(application);
+        return builder;
+    }
+
+    @Test
     void shouldWarnOfASecondNamespaceInANewClusterThatIsNamed() throws Exception {
         Logger logger = (Logger) LoggerFactory.getLogger(NamespaceClaim.class);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
@@ -237,7 +291,7 @@ class ZooKeeperAccessTest {
 
     private static String refusal(ZooKeeperConfigurationStore.Builder builder) throws Exception {
         try (ZooKeeperConfigurationStore store = builder.build()) {
-            return Await.get(store.internals().claimNamespace());
+            return Await.get(store.internals().claimCluster());
         }
     }
 

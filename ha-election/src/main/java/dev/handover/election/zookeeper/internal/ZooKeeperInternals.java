@@ -1,5 +1,6 @@
 package dev.handover.election.zookeeper.internal;
 
+import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -13,10 +14,13 @@ public interface ZooKeeperInternals {
 
         /** The namespace of the Curator client whose settings were copied; null without such a client. */
         public @Nullable String namespace;
+
+        /** The names of the application, of which the first claims the default cluster. Plain Java has none. */
+        public List<String> application = List.of("");
     }
 
-    /** Claims the cluster for the namespace of the Curator client. Returns the refusal, or an empty text. */
-    CompletableFuture<String> claimNamespace();
+    /** Claims the cluster for the application and its Curator namespace. Returns the refusal, or an empty text. */
+    CompletableFuture<String> claimCluster();
 
     /** Returns the clusters in this ZooKeeper, each with the name that its nodes have for it. */
     CompletableFuture<SortedMap<String, String>> clusters();

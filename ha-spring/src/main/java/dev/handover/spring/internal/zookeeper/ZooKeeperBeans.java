@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -89,6 +90,12 @@ final class ZooKeeperBeans {
                 builder.cluster(ofApplication).internals().isNamedByApplication = true;
             }
             Optional.ofNullable(properties.cluster()).ifPresent(builder::cluster);
+            // Blue and green may have different names, and then name their service.
+            builder.internals().application = Stream.of(
+                            properties.blueGreen().service(), environment.getProperty("spring.application.name", ""))
+                    .filter(Objects::nonNull)
+                    .map(String::strip)
+                    .toList();
             Optional.ofNullable(zookeeper.sessionTimeout()).ifPresent(builder::sessionTimeout);
             builder.access(source.access("/"
                     + Objects.requireNonNullElse(
@@ -96,7 +103,8 @@ final class ZooKeeperBeans {
             if (zookeeper.ssl().bundle() != null) {
                 builder.tls(bundle.getObject().tls());
             }
-            return ZooKeeperSource.claimed(checked("handover.zookeeper.connect-string", builder::build));
+            ZooKeeperConfigurationStore store = checked("handover.zookeeper.connect-string", builder::build);
+            return properties.archive().rehearse() ? store : ZooKeeperSource.claimed(store); // it runs no node there
         };
     }
 

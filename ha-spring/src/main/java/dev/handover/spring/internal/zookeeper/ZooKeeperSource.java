@@ -63,18 +63,18 @@ final class ZooKeeperSource {
     }
 
     /**
-     * Returns the store, or closes it and fails if its cluster belongs to another namespace. Waits for ZooKeeper's
+     * Returns the store, or closes it and fails if its cluster belongs to another application. Waits for ZooKeeper's
      * answer. Without one, the replicas are checked when they start.
      */
     static ZooKeeperConfigurationStore claimed(ZooKeeperConfigurationStore store) {
         try {
-            String refusal = store.internals().claimNamespace().join();
+            String refusal = store.internals().claimCluster().join();
             if (!refusal.isEmpty()) {
                 store.close();
                 throw new InvalidPropertyException("handover.cluster", new IllegalArgumentException(refusal));
             }
         } catch (CompletionException e) {
-            LOG.debug("the Curator namespace is checked when the first group starts", e);
+            LOG.debug("the owner of the cluster is checked when the first group starts", e);
         }
         return store;
     }
