@@ -92,6 +92,19 @@ class SecuredZooKeeperTest {
     }
 
     @Test
+    void shouldProtectZnodesWithASaslLoginAlone() throws Exception {
+        usesSasl = true;
+        configure(
+                zooKeeper.block("ZooKeeperTls.trusting").replaceFirst("\\.access.*", ""),
+                zooKeeper.block("zookeeper-trust=").replaceAll("zookeeper-(username|password)=.*\n", ""));
+
+        runNode(1);
+        runNode(2);
+
+        assertThat(accessLists()).containsOnly("sasl:orders x509:CN=orders");
+    }
+
+    @Test
     void shouldProtectZnodesAsNodesWithAPasswordDo() throws Exception {
         configure(zooKeeper.block("ZooKeeperTls.trusting"), zooKeeper.block("zookeeper-trust="));
         String hash =

@@ -1,7 +1,6 @@
 package dev.handover.election;
 
 import dev.handover.Registration;
-import dev.handover.election.zookeeper.internal.OpenZnodes;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
 import java.util.List;
@@ -142,6 +141,7 @@ final class Candidacy implements LeadershipSource {
             return;
         }
         leadership.renew(zooKeeper);
+        state.newZnodes.decide(zooKeeper, () -> {}); // nothing is created before the answer to the read
         client.read(zooKeeper);
     }
 
@@ -161,9 +161,6 @@ final class Candidacy implements LeadershipSource {
     }
 
     private void observed(ZooKeeper zooKeeper, View seen) {
-        if (state.view == null) {
-            OpenZnodes.warn(zooKeeper, state.path, state.settings.access());
-        }
         state.know(seen);
         beat.adjust(); // a new session or leader may have a shorter time-out
         bid.observe(seen);
@@ -214,7 +211,7 @@ final class Candidacy implements LeadershipSource {
         LastingZnodes.create(
                 zooKeeper,
                 state.path,
-                state.settings.acl(),
+                state.newZnodes.acl(),
                 (code, node) -> state.loop.execute(() -> {
                     creating = false;
                     if (code == Code.OK) {
@@ -252,7 +249,7 @@ final class Candidacy implements LeadershipSource {
         zooKeeper.create(
                 ViewReader.candidates(state.path) + "/" + name,
                 Records.encode(self),
-                state.settings.acl(),
+                state.newZnodes.acl(),
                 CreateMode.EPHEMERAL,
                 (rc, p, context, created) -> state.loop.execute(() -> {
                     entering = false;

@@ -2,11 +2,9 @@ package dev.handover.election;
 
 import dev.handover.election.zookeeper.ZooKeeperAccess;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
-import org.apache.zookeeper.data.ACL;
 import org.jspecify.annotations.Nullable;
 
 /** How one candidate takes part in an election; {@link LeaderElection.Builder} says what the settings mean. */
@@ -22,8 +20,4 @@ record CandidacySettings(
         @Nullable LivenessPort liveness,
         @Nullable Supplier<SSLContext> livenessTls,
         @Nullable LeaderChanges changes,
-        boolean observes) {
-    List<ACL> acl() {
-        return access.acl();
-    }
-}
+        boolean observes) {}

@@ -1,5 +1,6 @@
 package dev.handover.election;
 
+import dev.handover.election.zookeeper.internal.NewZnodes;
 import dev.handover.logging.internal.Loggers;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +26,7 @@ final class CandidacyState {
     final ProblemLog problems;
     final ElectionConnection connection;
     final Listeners listeners;
+    final NewZnodes newZnodes;
 
     // read by any thread
     final LeadershipClaim claim = new LeadershipClaim();
@@ -44,6 +46,7 @@ final class CandidacyState {
         this.path = path;
         this.settings = settings;
         this.instance = instance;
+        newZnodes = new NewZnodes(settings.access(), path);
         problems = new ProblemLog(settings.name() + " of " + path);
         connection = new ElectionConnection(curator, problems);
         String thread = "handover-election-" + settings.name();

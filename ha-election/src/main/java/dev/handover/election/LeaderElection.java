@@ -93,6 +93,9 @@ public final class LeaderElection implements Pausable, AutoCloseable {
         ownClient = owned ? client : null;
         name = builder.name;
         taskFailuresBeforeHandOver = builder.taskFailuresBeforeHandOver;
+        ZooKeeperAccess access = builder.client != null && builder.access.hasDefaultAcl()
+                ? CuratorSettings.access(client, path)
+                : builder.access;
         UUID instance = UUID.randomUUID();
         Path directory = builder.recordDirectory;
         FailoverFile records = directory == null ? null : new FailoverFile(directory, path, name, builder.evidenceKey);
@@ -108,7 +111,7 @@ public final class LeaderElection implements Pausable, AutoCloseable {
                 builder.turn,
                 builder.taskTimeout,
                 builder.operationTimeout,
-                builder.access,
+                access,
                 liveness,
                 builder.fastTakeOverTls,
                 records == null ? null : new LeaderChanges(records::record),
@@ -621,7 +624,10 @@ public final class LeaderElection implements Pausable, AutoCloseable {
             return this;
         }
 
-        /** Sets the access list of new znodes. By default, every client may change them, as with Curator. */
+        /**
+         * Sets the access list of new znodes. The default is that of the application's client. If that is open and the
+         * client has a login, a new election admits only that login.
+         */
         public Builder acl(List<ACL> newAcl) {
             access = access.withAcl(newAcl);
             return this;

@@ -167,7 +167,7 @@ final class LeadershipBid {
                 liveness == null ? "" : liveness.address(),
                 timeoutMillis,
                 state.asSeen(zooKeeper),
-                state.settings.acl());
+                state.newZnodes.acl());
         applying = true;
         long session = seen.session();
         long sentMillis = System.currentTimeMillis();

@@ -228,7 +228,7 @@ final class LeadershipRelease {
                     new IOException("there is no connection to ZooKeeper: " + state.connection.trouble()));
             return;
         }
-        List<Op> ops = change.ops(state.path, now, state.instance, state.settings.acl());
+        List<Op> ops = change.ops(state.path, now, state.instance, state.newZnodes.acl());
         if (ops.isEmpty()) {
             future.complete(null);
             return;

@@ -2,11 +2,11 @@ package dev.handover.election.zookeeper;
 
 import dev.handover.election.zookeeper.internal.Uninterrupted;
 import dev.handover.io.internal.IoErrors;
+import dev.handover.io.internal.PrivateDirectories;
 import dev.handover.io.internal.ProcessLock;
 import dev.handover.logging.internal.Loggers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,7 +79,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
 
     private EmbeddedZooKeeper(Builder builder, Path dataDirectory) throws IOException {
         this.dataDirectory = dataDirectory;
-        Files.createDirectories(dataDirectory);
+        PrivateDirectories.createIfMissing(dataDirectory);
         lock = lock(dataDirectory);
         try {
             if (System.getProperty("zookeeper.preAllocSize") == null) {

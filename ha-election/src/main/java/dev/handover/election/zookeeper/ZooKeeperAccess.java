@@ -24,11 +24,15 @@ import org.apache.zookeeper.data.ACL;
  * protect the znodes of a running cluster. Immutable.
  */
 public final class ZooKeeperAccess {
-    /** No credentials, and znodes that are open to every client of ZooKeeper: the default. */
-    public static final ZooKeeperAccess OPEN = new ZooKeeperAccess(List.of(), ZooDefs.Ids.OPEN_ACL_UNSAFE);
+    /**
+     * No credentials: the default. Znodes are open to every client of ZooKeeper, unless the JVM has a SASL login. Then a
+     * new cluster or election admits only that login, and an existing one keeps its access list.
+     */
+    public static final ZooKeeperAccess OPEN = new ZooKeeperAccess(List.of(), ZooDefs.Ids.OPEN_ACL_UNSAFE, true);
 
     private final List<AuthInfo> credentials;
     private final List<ACL> acl;
+    private final boolean hasDefaultAcl;
 
     /**
      * Creates the access of a Curator client. Not for applications.
@@ -36,12 +40,13 @@ public final class ZooKeeperAccess {
      * @hidden
      */
     public ZooKeeperAccess(CuratorSettings.Access copied) {
-        this(copied.credentials(), copied.acl());
+        this(copied.credentials(), copied.acl(), copied.acl().equals(ZooDefs.Ids.OPEN_ACL_UNSAFE));
     }
 
-    private ZooKeeperAccess(List<AuthInfo> credentials, List<ACL> acl) {
+    private ZooKeeperAccess(List<AuthInfo> credentials, List<ACL> acl, boolean hasDefaultAcl) {
         this.credentials = credentials;
         this.acl = List.copyOf(acl);
+        this.hasDefaultAcl = hasDefaultAcl;
     }
 
     /**
@@ -59,7 +64,7 @@ public final class ZooKeeperAccess {
             throw new IllegalArgumentException("the password of ZooKeeper user '" + user + "' is empty; set it");
         }
         byte[] pair = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
-        return new ZooKeeperAccess(List.of(new AuthInfo("digest", pair)), ZooDefs.Ids.CREATOR_ALL_ACL);
+        return new ZooKeeperAccess(List.of(new AuthInfo("digest", pair)), ZooDefs.Ids.CREATOR_ALL_ACL, false);
     }
 
     /**
@@ -79,7 +84,7 @@ public final class ZooKeeperAccess {
             throw new IllegalArgumentException(
                     "an empty access list would lock everybody out; give at least one entry");
         }
-        return new ZooKeeperAccess(credentials, newAcl);
+        return new ZooKeeperAccess(credentials, newAcl, false);
     }
 
     /**
@@ -101,6 +106,15 @@ public final class ZooKeeperAccess {
     /** Returns the access list of the znodes that are created. */
     public List<ACL> acl() {
         return acl;
+    }
+
+    /**
+     * Returns whether the access list is open only because none was chosen. Not for applications.
+     *
+     * @hidden
+     */
+    public boolean hasDefaultAcl() {
+        return hasDefaultAcl;
     }
 
     @Override

@@ -101,10 +101,10 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
                 builder.operationTimeout,
                 builder.watchRefreshInterval,
                 builder.tls,
-                access);
+                access,
+                paths);
         membership = new ZooKeeperMembership(session, paths, instance);
         records = new ZooKeeperRecords(session, paths);
-        session.warnOfOpenZnodes(paths.root(), access);
     }
 
     /**

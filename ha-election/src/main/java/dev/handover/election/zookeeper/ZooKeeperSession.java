@@ -2,11 +2,10 @@ package dev.handover.election.zookeeper;
 
 import dev.handover.Registration;
 import dev.handover.coordination.Reachability;
-import dev.handover.election.zookeeper.internal.AccessLists;
 import dev.handover.election.zookeeper.internal.Client;
 import dev.handover.election.zookeeper.internal.ConnectStrings;
 import dev.handover.election.zookeeper.internal.ConnectionProbe;
-import dev.handover.election.zookeeper.internal.OpenZnodes;
+import dev.handover.election.zookeeper.internal.NewZnodes;
 import dev.handover.election.zookeeper.internal.Sasl;
 import dev.handover.election.zookeeper.internal.Servers;
 import dev.handover.election.zookeeper.internal.Uninterrupted;
@@ -34,7 +33,6 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
-import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
@@ -71,8 +69,8 @@ final class ZooKeeperSession implements AutoCloseable {
     private final AtomicLong connections = new AtomicLong();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final CountDownLatch closing = new CountDownLatch(1);
-    private volatile ZooKeeperAccess access;
-    private volatile boolean hasSaslLogin;
+    private final ZooKeeperAccess access;
+    private final NewZnodes newZnodes;
     private volatile @Nullable Thread timerThread;
     private volatile @Nullable ZooKeeper connected;
     private volatile @Nullable Link link;
@@ -88,13 +86,15 @@ final class ZooKeeperSession implements AutoCloseable {
             Duration operationTimeout,
             Duration refreshInterval,
             @Nullable ZooKeeperTls tls,
-            ZooKeeperAccess access) {
+            ZooKeeperAccess access,
+            Paths paths) {
         this.connectString = connectString;
         this.advice = advice;
         this.sessionTimeout = sessionTimeout;
         this.operationTimeout = operationTimeout;
         this.tls = tls;
         this.access = access;
+        newZnodes = new NewZnodes(access, paths.root());
         probe = new ConnectionProbe(connectString, this::clientConfig, this::found);
         reachability = new Reachability(false, "connecting to ZooKeeper at " + connectString);
         timer = new ScheduledThreadPoolExecutor(
@@ -210,22 +210,6 @@ final class ZooKeeperSession implements AutoCloseable {
         return () -> refreshers.remove(refresher);
     }
 
-    /** Looks once, when the session is connected for the first time, whether every client may change the znode. */
-    void warnOfOpenZnodes(String path, ZooKeeperAccess wanted) {
-        AtomicBoolean looked = new AtomicBoolean(AccessLists.isOpen(wanted.acl()));
-        onRefresh(() -> {
-            if (!looked.getAndSet(true)) {
-                submit(new ZooKeeperOperation<Boolean>("look for open znodes") {
-                    @Override
-                    void attempt(ZooKeeper zooKeeper) {
-                        OpenZnodes.warn(zooKeeper, path, wanted);
-                        complete(true);
-                    }
-                });
-            }
-        });
-    }
-
     Registration watchReachability(Consumer<Reachability> listener) {
         LatestDelivery<Reachability> delivery = new LatestDelivery<>("reachability", listener, callbacks);
         reachabilityListeners.add(delivery);
@@ -243,10 +227,10 @@ final class ZooKeeperSession implements AutoCloseable {
 
     /** Returns the access list of znodes that are created. */
     List<ACL> acl() {
-        return access.acl();
+        return newZnodes.acl();
     }
 
-    /** Gives new znodes the access list of this one if it is readable, and otherwise that of the login, if any. */
+    /** Gives new znodes the access list of this one if it is readable, and returns whether it is. */
     CompletableFuture<Boolean> adoptAcl(String path) {
         return submit(new ZooKeeperOperation<>("read of the access list of " + path) {
             @Override
@@ -259,11 +243,7 @@ final class ZooKeeperSession implements AutoCloseable {
                     retryOrFail(ZooKeeperSession.this, code, path);
                     return;
                 }
-                // Without the permission ADMIN, ZooKeeper shows an x in place of each password's hash.
-                boolean isKnown = code == Code.OK
-                        && found.stream().noneMatch(one -> one.getId().getId().endsWith(":x"));
-                access = access.withAcl(isKnown ? found : hasSaslLogin ? ZooDefs.Ids.CREATOR_ALL_ACL : acl());
-                complete(isKnown);
+                complete(newZnodes.adopt(code, found));
             }
         });
     }
@@ -371,10 +351,14 @@ final class ZooKeeperSession implements AutoCloseable {
     }
 
     private void stateChanged(Link from, KeeperState state) {
-        if (state == KeeperState.SaslAuthenticated) {
-            hasSaslLogin = true;
-            return;
+        if (state == KeeperState.SyncConnected) {
+            newZnodes.decide(from.handle(), () -> enter(from, state));
+        } else if (state != KeeperState.SaslAuthenticated) {
+            enter(from, state);
         }
+    }
+
+    private void enter(Link from, KeeperState state) {
         boolean wasFirst;
         synchronized (this) {
             if (from != link || closed.get()) {

@@ -16,6 +16,7 @@ import dev.handover.ProjectFiles;
 import dev.handover.Tier;
 import dev.handover.coordination.CasOutcome;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.StoreRefusedException;
 import dev.handover.election.LeaderElection;
 import dev.handover.election.zookeeper.internal.AccessLists;
@@ -47,6 +48,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Credentials and access lists, on a real server. */
@@ -138,6 +141,65 @@ class ZooKeeperAccessTest {
                 assertRefused(stranger.read(GROUP));
             }
             assertThat(client.getChildren().forPath("/curated")).contains("groups");
+        }
+    }
+
+    @Test
+    void shouldMakeANewClusterPrivateWithTheLoginOfTheApplicationsClient() throws Exception {
+        try (CuratorFramework client =
+                curator().authorization(ORDERS.credentials()).build()) {
+            client.start();
+            try (var store = ZooKeeperConfigurationStore.builder(client)
+                            .cluster("login")
+                            .build();
+                    var tool = store("login", ORDERS);
+                    var stranger = store("login", ZooKeeperAccess.OPEN)) {
+                found(store);
+                assertThat(Await.get(tool.read(GROUP))).isPresent();
+                assertRefused(stranger.read(GROUP));
+                assertRefused(stranger.records().read("live"));
+            }
+        }
+    }
+
+    @Test
+    void shouldNotLockOutTheRunningInstancesOfAnOpenCluster() throws Exception {
+        try (CuratorFramework client =
+                        curator().authorization(ORDERS.credentials()).build();
+                var old = store("upgraded", ZooKeeperAccess.OPEN)) {
+            client.start();
+            found(old);
+            try (var store = ZooKeeperConfigurationStore.builder(client)
+                    .cluster("upgraded")
+                    .build()) {
+                assertThat(Await.get(store.records().compareAndSet("new", NOT_EXISTING, new byte[] {1})))
+                        .isInstanceOf(RecordOutcome.Applied.class);
+                assertThat(Await.get(old.records().read("new"))).isPresent();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldMakeAnElectionPrivateWithTheLoginOfItsClientUnlessItIsOpenAlready(boolean exists) throws Exception {
+        String path = "/election-" + exists;
+        try (CuratorFramework client =
+                curator().authorization(ORDERS.credentials()).build()) {
+            client.start();
+            if (exists) {
+                client.create().forPath(path, new byte[0]);
+            }
+            try (LeaderElection election =
+                    LeaderElection.builder(client, path).candidate("a").start()) {
+                Await.until("it leads", election::isLeader);
+
+                for (String znode :
+                        ZKUtil.listSubTreeBFS(client.getZookeeperClient().getZooKeeper(), path)) {
+                    assertThat(AccessLists.isOpen(client.getACL().forPath(znode)))
+                            .as(znode)
+                            .isEqualTo(exists);
+                }
+            }
         }
     }
 

@@ -14,10 +14,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
@@ -36,6 +39,59 @@ class FileArchiveStoreTest {
             assertThat(store.putIfAbsent("a/b", bytes(1))).isTrue();
             assertThat(store.putIfAbsent("a/b", bytes(2))).isFalse();
             assertThat(store.list("", "").items()).containsExactly(new ArchiveStore.Item("a/b", 1));
+        }
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "it has no POSIX permissions")
+    void shouldKeepOtherUsersOutOfItsOwnFolders() throws IOException {
+        String history = "/" + UUID.randomUUID();
+        for (String folder : List.of("retired" + history + "/log", "shared" + history + "/log", "uploads" + history)) {
+            Files.createDirectories(directory.resolve(folder));
+        }
+        for (String name : List.of("", "retired", "uploads")) {
+            Files.setAttribute(directory.resolve(name), "unix:mode", 02775);
+        }
+        Files.setAttribute(directory.resolve("shared"), "unix:mode", 0777);
+
+        ArchiveStores.open("file:" + directory).putIfAbsent("orders" + history + "/log/1", bytes(1));
+
+        assertThat(List.of(mode("orders"), mode(".incoming"))).allMatch(mode -> mode.endsWith("0"));
+        assertThat(mode("retired")).isEqualTo("2770");
+        assertThat(mode("shared")).as("hosts without a common group write it").isEqualTo("777");
+        assertThat(List.of(mode(""), mode("uploads"))).containsOnly("2775");
+    }
+
+    private String mode(String name) throws IOException {
+        return Integer.toOctalString((Integer) Files.getAttribute(directory.resolve(name), "unix:mode") & 07777);
+    }
+
+    @Test
+    @Tag(Tier.SYSTEM)
+    void shouldLetAnotherUserOfItsGroupWriteInFoldersThatItCannotClose() throws IOException {
+        Files.setAttribute(directory, "unix:mode", 02775);
+        ArchiveStores.open("file:" + directory).putIfAbsent("orders/log/1", bytes(1));
+        Program.bash("chown -R 4711 . && chmod -R g+w . && chmod o+rx orders")
+                .in(directory)
+                .succeed();
+
+        String log = Program.java(SecondUser.class)
+                .with(directory.toString())
+                .under(List.of("setpriv", "--bounding-set=-dac_override,-fowner", "--inh-caps=-dac_override,-fowner"))
+                .succeed();
+
+        assertThat(directory.resolve("orders/log/3")).exists();
+        assertThat(log).containsOnlyOnce("chmod o=");
+    }
+
+    /** Stores objects in the archive in this directory. */
+    static final class SecondUser {
+        private SecondUser() {}
+
+        public static void main(String[] arguments) throws IOException {
+            ArchiveStore store = ArchiveStores.open("file:" + arguments[0]);
+            store.putIfAbsent("orders/log/2", bytes(1));
+            store.putIfAbsent("orders/log/3", bytes(1));
         }
     }
 

@@ -77,6 +77,40 @@ class DataDirectoryTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "it has no POSIX permissions")
+    void shouldKeepOtherUsersOutOfANewDirectory() throws Exception {
+        Path data = directory.resolve("data");
+        try (HaNode node = start("a", data)) {
+            node.join(GroupId.of("orders"), command -> new byte[0]);
+        }
+
+        assertThat(mode(data)).endsWith("0");
+        assertThat(mode(data.resolve("orders"))).endsWith("0");
+    }
+
+    /** As on a volume with {@code fsGroup}, which an earlier release has used. */
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "it has no POSIX permissions")
+    void shouldCloseOnlyItsOwnPartsOfAnExistingDirectory() throws Exception {
+        try (HaNode node = start("a", directory)) {
+            node.join(GroupId.of("orders"), command -> new byte[0]);
+        }
+        Path foreign = Files.createDirectory(directory.resolve("uploads"));
+        for (Path open : List.of(directory, foreign, directory.resolve("orders"))) {
+            Files.setAttribute(open, "unix:mode", 02775);
+        }
+
+        start("a", directory).close();
+
+        assertThat(mode(directory.resolve("orders"))).isEqualTo("2770");
+        assertThat(List.of(mode(directory), mode(foreign))).containsOnly("2775");
+    }
+
+    private static String mode(Path path) throws IOException {
+        return Integer.toOctalString((Integer) Files.getAttribute(path, "unix:mode") & 07777);
+    }
+
+    @Test
     @Tag(Tier.SYSTEM)
     void shouldNameTheUserWhoMayNotWrite() throws Exception {
         Path locked = Files.createDirectory(

@@ -3,6 +3,7 @@ package dev.handover.spring.internal.zookeeper;
 import dev.handover.NodeId;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.io.internal.FileSystemRules;
+import dev.handover.io.internal.PrivateDirectories;
 import dev.handover.io.internal.ProcessLock;
 import dev.handover.logging.internal.Loggers;
 import dev.handover.spring.internal.properties.InvalidPropertyException;
@@ -58,7 +59,7 @@ public final class LocalZooKeeper implements AutoCloseable {
      */
     public static LocalZooKeeper open(Path directory, int port, NodeId node, Duration timeout)
             throws IOException, InterruptedException, TimeoutException {
-        Files.createDirectories(directory);
+        PrivateDirectories.createIfMissing(directory);
         ProcessLock nodeLock = ProcessLock.tryAcquire(directory, "node-" + node.value() + ".lock");
         if (nodeLock == null) {
             throw new InvalidPropertyException(

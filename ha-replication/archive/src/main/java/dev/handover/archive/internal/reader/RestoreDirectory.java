@@ -4,6 +4,7 @@ import dev.handover.GroupId;
 import dev.handover.archive.RestoreRefusedException;
 import dev.handover.archive.internal.store.ForeignFiles;
 import dev.handover.io.internal.FileSystemRules;
+import dev.handover.io.internal.PrivateDirectories;
 import dev.handover.io.internal.ProcessLock;
 import dev.handover.replication.storage.internal.OfflineLog;
 import java.io.Closeable;
@@ -46,13 +47,13 @@ public final class RestoreDirectory implements Closeable {
      */
     public static RestoreDirectory create(Path dataDirectory, GroupId group)
             throws IOException, RestoreRefusedException {
-        Files.createDirectories(dataDirectory);
+        PrivateDirectories.createIfMissing(dataDirectory);
         Path data = dataDirectory.toRealPath();
         FileSystemRules.current().checkName(data, group.value());
         Path target = data.resolve(group.value());
         checkAbsent(target);
         Path temporary = data.resolve("restoring-" + group);
-        Files.createDirectories(temporary);
+        PrivateDirectories.createIfMissing(temporary);
         ProcessLock lock = ProcessLock.tryAcquire(temporary, LOCK);
         if (lock == null) {
             throw new RestoreRefusedException("group " + group + " is being restored into " + data

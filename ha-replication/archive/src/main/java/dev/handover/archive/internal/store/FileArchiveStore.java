@@ -4,6 +4,7 @@ import dev.handover.archive.ArchiveStore;
 import dev.handover.internal.Environment;
 import dev.handover.io.internal.FileSystemRules;
 import dev.handover.io.internal.IoErrors;
+import dev.handover.io.internal.PrivateDirectories;
 import dev.handover.logging.internal.Loggers;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -30,7 +31,8 @@ import org.slf4j.Logger;
 /**
  * An archive in a directory, such as a mounted network volume. Each object is a file. It is written under another name,
  * synced, and then renamed, so that a crash or a full disk leaves no partial object. Several nodes may use the same
- * directory. Lists leave out hidden files, {@code lost+found}, and foreign directories that cannot be read.
+ * directory. Lists leave out hidden files, {@code lost+found}, and foreign directories that cannot be read. Only
+ * the owner and the group of its folders may enter them.
  */
 public final class FileArchiveStore implements ArchiveStore, Environment.Holder {
     private static final Logger LOG = Loggers.of(FileArchiveStore.class);
@@ -120,19 +122,41 @@ public final class FileArchiveStore implements ArchiveStore, Environment.Holder 
         }
         Path incoming = root.resolve(INCOMING);
         createDirectories(incoming);
+        PrivateDirectories.closeUnlessShared(incoming);
         Path temporary = incoming.resolve(environment.randomUuid().toString());
         try {
             write(temporary, content);
             if (cleaned.compareAndSet(false, true)) {
                 removeAbandoned(incoming, Files.getLastModifiedTime(temporary).toInstant());
+                closeEarlierGroups();
             }
             createDirectories(parent(target));
+            if (!parent(target).equals(root)) {
+                PrivateDirectories.closeUnlessShared(
+                        root.resolve(root.relativize(target).getName(0)));
+            }
             boolean stored = moveIfAbsent(temporary, target);
             FileSystemRules.current().syncDirectory(parent(target));
             return stored;
         } finally {
             FileSystemRules.current().deleteIfExists(temporary);
         }
+    }
+
+    /** Closes the folders of all groups, because some may never be written again. Foreign folders stay as they are. */
+    private void closeEarlierGroups() throws IOException {
+        for (String group : children("")) {
+            Path folder = root.resolve(group);
+            if (Files.isReadable(folder) && children(group).stream().anyMatch(child -> isHistory(group + child))) {
+                PrivateDirectories.closeUnlessShared(folder);
+            }
+        }
+    }
+
+    private boolean isHistory(String folder) {
+        return OWN_FOLDER.matcher(folder).matches()
+                && (Files.isDirectory(root.resolve(folder + "log"))
+                        || Files.isDirectory(root.resolve(folder + "snapshot")));
     }
 
     private void write(Path file, InputStream content) throws IOException {

@@ -3,6 +3,7 @@ package dev.handover.replication.storage.internal;
 import dev.handover.internal.Environment;
 import dev.handover.io.internal.FileSystemRules;
 import dev.handover.io.internal.IoErrors;
+import dev.handover.io.internal.PrivateDirectories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -42,7 +43,8 @@ final class DataDirectory {
         }
         Path real;
         try {
-            real = LogDirectory.create(disk, path);
+            // An existing one keeps its permissions, because other programs may use it, too.
+            real = Files.isDirectory(path) ? path.toRealPath() : LogDirectory.create(disk, path);
         } catch (IOException e) {
             throw unusable("it cannot be created", e);
         }
@@ -54,6 +56,9 @@ final class DataDirectory {
         }
         for (Path group : groups) {
             checkFree(group);
+            if (Files.exists(new LogDirectory(disk, group).log().resolve(LogIdentity.FILE))) {
+                PrivateDirectories.close(group); // also if the group is never joined again
+            }
         }
         checkFree(real.resolve(Journals.DIRECTORY));
         probe(real, groups.isEmpty() && !Files.isDirectory(VoterFile.directoryIn(real)));

@@ -3,6 +3,7 @@ package dev.handover.replication.storage.internal;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.internal.Environment;
+import dev.handover.io.internal.PrivateDirectories;
 import dev.handover.replication.storage.StorageOptions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -55,8 +56,15 @@ final class LogDirectory {
         return directory.resolve("log");
     }
 
-    /** Creates a directory and those above it, durably, and returns its real path. */
+    /** Creates a directory of the node unless it exists, keeps other users out of it, and returns its real path. */
     static Path create(Disk disk, Path directory) throws IOException {
+        Path real = createDurably(disk, directory);
+        PrivateDirectories.close(real);
+        return real;
+    }
+
+    /** Creates a directory and those above it, durably, and returns its real path. */
+    private static Path createDurably(Disk disk, Path directory) throws IOException {
         Deque<Path> missing = new ArrayDeque<>();
         Path path = directory.toAbsolutePath().normalize();
         while (path != null && !Files.exists(path)) {
