@@ -81,7 +81,7 @@ final class OpsRequests extends SimpleChannelInboundHandler<FullHttpRequest> {
         boolean events = request.uri().equals("/events");
         OpsAnswer refusal = routes.refuse(request);
         if (refusal != null) {
-            answer(ctx, refusal, false);
+            answerInTime(ctx, refusal);
         } else if (events && request.method().equals(HttpMethod.GET)) {
             follow(ctx, request);
         } else {
@@ -94,16 +94,16 @@ final class OpsRequests extends SimpleChannelInboundHandler<FullHttpRequest> {
                                 ? OpsAnswer.text(
                                         HttpResponseStatus.INTERNAL_SERVER_ERROR, "failed; the log has the reason")
                                 : answer;
-                        if (known.delayMillis() == 0) {
-                            answer(ctx, known, false);
-                        } else {
-                            ctx.executor()
-                                    .schedule(
-                                            () -> answer(ctx, known, false),
-                                            known.delayMillis(),
-                                            TimeUnit.MILLISECONDS);
-                        }
+                        answerInTime(ctx, known);
                     }));
+        }
+    }
+
+    private void answerInTime(ChannelHandlerContext ctx, OpsAnswer answer) {
+        if (answer.delayMillis() == 0) {
+            answer(ctx, answer, false);
+        } else {
+            ctx.executor().schedule(() -> answer(ctx, answer, false), answer.delayMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
@@ -132,7 +132,8 @@ final class OpsRequests extends SimpleChannelInboundHandler<FullHttpRequest> {
         headers.set(HttpHeaderNames.CONTENT_TYPE, answer.contentType());
         headers.set(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes());
         if (answer.status().equals(HttpResponseStatus.UNAUTHORIZED)) {
-            headers.set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
+            boolean isAction = answer.outcome() != null;
+            headers.set(HttpHeaderNames.WWW_AUTHENTICATE, isAction ? "Bearer" : "Basic realm=\"Handover\"");
         }
         if (answer.status().equals(HttpResponseStatus.METHOD_NOT_ALLOWED)) {
             headers.set(HttpHeaderNames.ALLOW, "GET, HEAD");

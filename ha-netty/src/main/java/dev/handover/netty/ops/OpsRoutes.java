@@ -22,9 +22,11 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -40,6 +42,10 @@ import org.jspecify.annotations.Nullable;
 final class OpsRoutes {
     private static final String ACTIONS = "/actions/";
     private static final String BEARER = "Bearer ";
+    private static final String BASIC = "Basic ";
+    /** The paths for load balancers and Prometheus, which never need the token. */
+    private static final Set<String> PROBES = Set.of("/leader", "/in-sync", "/ready", "/traffic", "/live", "/metrics");
+
     private static final long WRONG_TOKEN_MILLIS = 250;
     private static final long ACTION_SECONDS = 30;
     private static final int MAX_PARAMETERS = 16;
@@ -99,7 +105,45 @@ final class OpsRoutes {
         if (!read && !(request.method().equals(HttpMethod.POST) && request.uri().startsWith(ACTIONS))) {
             return OpsAnswer.text(HttpResponseStatus.METHOD_NOT_ALLOWED, "GET or HEAD");
         }
-        return null;
+        boolean isProbe = PROBES.contains(new QueryStringDecoder(request.uri()).rawPath());
+        return loopback || !read || isProbe ? null : refuseReading(request);
+    }
+
+    /** A browser asks for the token as a password, and then sends it by itself. So actions do not accept that form. */
+    private @Nullable OpsAnswer refuseReading(FullHttpRequest request) {
+        if (token == null) {
+            return OpsAnswer.text(
+                    HttpResponseStatus.FORBIDDEN,
+                    "this port is not on loopback and has no token, so it serves only health checks and metrics."
+                            + " Give it one with OpsServer.Builder.actions");
+        }
+        return isToken(credentials(request, BEARER)) || isToken(password(request))
+                ? null
+                : OpsAnswer.text(
+                                HttpResponseStatus.UNAUTHORIZED,
+                                "give the token of the operations port: in a browser as the password of any user,"
+                                        + " otherwise as 'Authorization: Bearer TOKEN'")
+                        .after(WRONG_TOKEN_MILLIS);
+    }
+
+    private boolean isToken(String given) {
+        return token != null && MessageDigest.isEqual(token, given.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns what follows this scheme in the header {@code Authorization}; empty if it has another one. */
+    private static String credentials(FullHttpRequest request, String scheme) {
+        String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION, "");
+        return authorization.startsWith(scheme) ? authorization.substring(scheme.length()) : "";
+    }
+
+    /** Returns the password of a basic login; empty if there is none, or it is malformed. */
+    private static String password(FullHttpRequest request) {
+        try {
+            String login = new String(Base64.getDecoder().decode(credentials(request, BASIC)), StandardCharsets.UTF_8);
+            return login.substring(login.indexOf(':') + 1);
+        } catch (IllegalArgumentException e) {
+            return "";
+        }
     }
 
     /** Called on the event loop; completes on any thread. */
@@ -225,8 +269,7 @@ final class OpsRoutes {
      * origin is checked as well, for other clients that keep tokens.
      */
     private @Nullable OpsAnswer refuseAction(FullHttpRequest request) {
-        byte[] expected = token;
-        if (expected == null) {
+        if (token == null) {
             return OpsAnswer.text(
                     HttpResponseStatus.FORBIDDEN, "actions are off: this port was started without a token");
         }
@@ -238,11 +281,7 @@ final class OpsRoutes {
         if (foreign || site != null && !site.equals("same-origin") && !site.equals("none")) {
             return OpsAnswer.text(HttpResponseStatus.FORBIDDEN, "requested by another site");
         }
-        String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION, "");
-        byte[] given = authorization.startsWith(BEARER)
-                ? authorization.substring(BEARER.length()).getBytes(StandardCharsets.UTF_8)
-                : new byte[0];
-        if (!MessageDigest.isEqual(expected, given)) {
+        if (!isToken(credentials(request, BEARER))) {
             return OpsAnswer.text(HttpResponseStatus.UNAUTHORIZED, "wrong token")
                     .after(WRONG_TOKEN_MILLIS);
         }

@@ -53,8 +53,9 @@ import org.jspecify.annotations.Nullable;
  * {@link Builder#actions} and the header {@code Authorization: Bearer TOKEN}
  * </table>
  *
- * <p>Reading needs no token, so only your own network may reach the port. Without {@link Builder#tls TLS}, the token
- * crosses the network in clear text; use TLS, or a proxy with TLS in front of the port.
+ * <p>Unless the port listens on loopback, only health checks and metrics are served without the token. A browser asks
+ * for it as the password of any user. Without {@link Builder#tls TLS}, the token crosses the network in clear text; use
+ * TLS, or a proxy with TLS in front of the port.
  *
  * <p>The server has a daemon thread, another one while metrics are scraped, and one that renews certificates with TLS.
  * Connections, requests, their sizes and their durations are limited. Closing the server does not close the model.
@@ -230,8 +231,8 @@ public final class OpsServer implements Expiring, AutoCloseable {
         }
 
         /**
-         * Allows actions with this token, which has at least {@value #MIN_TOKEN} printable ASCII characters. Read it
-         * from a file or a vault, not from the command line.
+         * Allows actions with this token, and the page if the port is not on loopback. It has at least {@value
+         * #MIN_TOKEN} printable ASCII characters. Read it from a file or a vault, not from the command line.
          */
         public Builder actions(String bearerToken) {
             if (bearerToken.length() < MIN_TOKEN || !bearerToken.chars().allMatch(c -> c > ' ' && c <= '~')) {

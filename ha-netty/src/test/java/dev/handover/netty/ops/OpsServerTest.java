@@ -34,6 +34,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -104,6 +105,48 @@ class OpsServerTest {
             }
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
+    }
+
+    @Test
+    void shouldServeOnlyProbesAndMetricsWithoutTheTokenUnlessItIsOnLoopback() throws Exception {
+        try (OpsServer closed = onAllAddresses().actions(TOKEN).start();
+                OpsServer tokenless = onAllAddresses().start()) {
+            for (String path : List.of("/leader", "/in-sync?lag=5", "/ready", "/traffic", "/live", "/metrics")) {
+                assertThat(List.of(get(closed, path), get(tokenless, path)))
+                        .noneMatch(answer -> answer.statusCode() == 401 || answer.statusCode() == 403);
+            }
+            for (String path : List.of("/", "/status.json?/live", "/events", "/dependencies.json", "/live/../events")) {
+                assertThat(get(tokenless, path).body()).contains("OpsServer.Builder.actions");
+                assertThat(get(closed, path).headers().firstValue("WWW-Authenticate"))
+                        .hasValue("Basic realm=\"Handover\"");
+            }
+        }
+    }
+
+    @Test
+    void shouldAcceptTheLoginOfABrowserOnlyForReading() throws Exception {
+        try (OpsServer closed = onAllAddresses().actions(TOKEN).start()) {
+            HttpRequest.Builder status = HttpRequest.newBuilder(uri(closed, "/status.json"));
+            for (String right : List.of("Bearer " + TOKEN, basic("ada:" + TOKEN), basic(":" + TOKEN))) {
+                assertThat(send(status.setHeader("Authorization", right)).statusCode())
+                        .isEqualTo(200);
+            }
+            for (String wrong : List.of("Bearer x" + TOKEN, basic(TOKEN + ":"), "Basic %")) {
+                assertThat(send(status.setHeader("Authorization", wrong)).statusCode())
+                        .isEqualTo(401);
+            }
+            assertThat(send(action(closed, "transfer", "subject=x").header("Authorization", basic("ada:" + TOKEN)))
+                            .statusCode())
+                    .isEqualTo(401);
+        }
+    }
+
+    private static OpsServer.Builder onAllAddresses() {
+        return OpsServer.builder(nodes.modelA).listen("0.0.0.0", 0).metrics(() -> "answer 42\n");
+    }
+
+    private static String basic(String login) {
+        return "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
     }
 
     private static OpsServer leader() {

@@ -135,7 +135,7 @@ record Options(
               --segment-size SIZE     of the log's files, two of which exist from the beginning; default 64m
               --disk-reserve SIZE     writes are refused when less would stay free on the disk; default 64m
               --ops HOST:PORT         where load balancers ask who leads, Prometheus scrapes, and a browser shows a page
-              --ops-token FILE        whoever knows the one line in it may transfer the leadership by that page
+              --ops-token FILE        its one line is the token for actions, and for the page unless HOST is loopback
               --ops-tls yes|no        yes: they do so over TLS, with the certificate below, which then names this host as well; default no
               --tls-certificate FILE  this node's certificate in PEM format, which names it: mutual TLS between the nodes, on all of
                                       them or on none. Redis clients are not part of it
