@@ -36,7 +36,7 @@ import org.springframework.context.annotation.Import;
 
 /** The auto-configuration with ZooKeeper, which the starter alone does not have. */
 class ZooKeeperAutoConfigurationTest {
-    /** Nobody listens there, and a store does not mind. */
+    /** Nobody listens there, and the store of a named cluster does not wait for it. */
     private static final String CONNECT = "handover.zookeeper.connect-string=127.0.0.1:1";
 
     @TempDir
@@ -44,10 +44,14 @@ class ZooKeeperAutoConfigurationTest {
 
     private final ApplicationContextRunner plain =
             new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(HandoverAutoConfiguration.class));
-    private final ApplicationContextRunner connected = plain.withPropertyValues(CONNECT);
+    private final ApplicationContextRunner connected = plain.withPropertyValues(CONNECT, "handover.cluster=orders");
 
     private ApplicationContextRunner complete() {
-        return connected.withPropertyValues(
+        return onDisk(connected);
+    }
+
+    private ApplicationContextRunner onDisk(ApplicationContextRunner application) {
+        return application.withPropertyValues(
                 "handover.node-id=a",
                 "handover.data-directory=" + directory,
                 "handover.transport.host=127.0.0.1",
@@ -96,7 +100,7 @@ class ZooKeeperAutoConfigurationTest {
         try (EmbeddedZooKeeper server =
                 EmbeddedZooKeeper.builder().dataDirectory(files).start()) {
             ApplicationContextRunner named =
-                    complete().withPropertyValues("handover.zookeeper.connect-string=" + server.connectString());
+                    onDisk(plain).withPropertyValues("handover.zookeeper.connect-string=" + server.connectString());
             ApplicationContextRunner payroll = named.withPropertyValues("spring.application.name=payroll");
 
             named.withPropertyValues("spring.application.name=shop")
