@@ -56,6 +56,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
         HELD,
         /** Established: this is the pair's only connection. */
         STANDING,
+        /** Accepted, and nothing has arrived in time. It may be a peer's {@link IdleConnection}. */
+        IDLE,
         /** Closed. Everything that still arrives is discarded. */
         CLOSED
     }
@@ -188,6 +190,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
     }
 
     private void timedOut() {
+        if (dialled == null && !heard) {
+            phase = Phase.IDLE;
+            hub.keepIdle(this);
+            return;
+        }
         String reason = "the handshake was not finished within "
                 + hub.options().handshakeTimeout().toMillis() + " ms";
         if (dialled != null) { // an accepted connection may be a port check
@@ -206,7 +213,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         heard = true;
-        if (toldMessages) {
+        if (phase == Phase.IDLE) {
+            close("the handshake has begun too late");
+        } else if (toldMessages) {
             toldMessages = false;
             hub.receivedAll();
         } else if (phase == Phase.STANDING && !sawFrame) {

@@ -52,13 +52,16 @@ final class Dial {
     /** Whether a connection was lost, and the peer has not answered since. */
     private boolean lost;
 
+    /** Whether the last attempt was refused at the address of the peer's process. */
+    private boolean refusedThere;
+
     private int hastyDials;
     private int shortLives;
 
     Dial(Hub hub, Peer peer) {
         this.hub = hub;
         this.peer = peer;
-        processAddress = new ProcessAddress(hub, peer.id());
+        processAddress = new ProcessAddress(hub, peer.id(), this::reportRefusal);
     }
 
     /** Sets the address of the peer; null if it must not be dialled. */
@@ -118,10 +121,8 @@ final class Dial {
      */
     void stop(@Nullable Connection except) {
         attempt++;
-        if (pause != null) {
-            pause.cancel(false);
-            pause = null;
-        }
+        refusedThere = false;
+        cancelPause();
         ChannelFuture dialling = connecting;
         connecting = null;
         Connection open = connection;
@@ -227,6 +228,7 @@ final class Dial {
     private void connect(InetSocketAddress to) {
         int mine = ++attempt;
         lastDialled = to;
+        refusedThere = false;
         ChannelFuture dialling = hub.connect(to, peer);
         Throwable atOnce = dialling.cause();
         if (atOnce != null) { // no socket, for example for lack of a descriptor; listeners would run on another thread
@@ -255,9 +257,8 @@ final class Dial {
     }
 
     private void refused() {
-        if (processAddress.isAt(lastDialled)) {
-            reportEnd();
-        }
+        refusedThere = processAddress.isAt(lastDialled);
+        reportRefusal();
         if (failures >= REFUSALS_TO_EXPLAIN) {
             explainRefusals();
         }
@@ -269,6 +270,13 @@ final class Dial {
             }
         }
         failed();
+    }
+
+    /** Reports a refusal when the idle connection is closed, too. Either can come first. */
+    private void reportRefusal() {
+        if (refusedThere && processAddress.hasClosed()) {
+            reportEnd();
+        }
     }
 
     /** Reports the end of the peer's process, unless it is connected: then its announced address is outdated. */

@@ -8,7 +8,10 @@ import dev.handover.replication.transport.Hello;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -59,6 +62,9 @@ final class Hub {
     private final Map<NodeId, Peer> peers = new TreeMap<>();
     private final Set<NodeId> named = new HashSet<>();
     private final Set<Connection> connections = new LinkedHashSet<>();
+    /** The accepted ends of the peers' {@link IdleConnection}s, the oldest first. */
+    private final Set<Connection> idle = new LinkedHashSet<>();
+
     private final LogGate logGate = new LogGate(LOG_AGAIN_NANOS);
     private boolean closing;
 
@@ -193,6 +199,20 @@ final class Hub {
                     @Override
                     protected void initChannel(Channel channel) {
                         new Connection(Hub.this, channel, peer);
+                    }
+                })
+                .connect(to);
+    }
+
+    /** Opens a connection that sends nothing, not even TCP's keep-alive probes, and discards what arrives. */
+    ChannelFuture connectIdle(InetSocketAddress to) {
+        return dialer.clone()
+                .option(ChannelOption.SO_KEEPALIVE, false)
+                .handler(new ChannelInboundHandlerAdapter() {
+                    @Override
+                    public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+                        LOG.debug("{}: the idle connection to {} is lost", self, to, failure);
+                        context.close();
                     }
                 })
                 .connect(to);
@@ -334,7 +354,7 @@ final class Hub {
         }
         if (connection.dialled() == null) {
             long unfinished = connections.stream()
-                    .filter(c -> !c.isStanding() && c.dialled() == null)
+                    .filter(c -> !c.isStanding() && c.dialled() == null && !idle.contains(c))
                     .count();
             if (unfinished >= MAX_HANDSHAKES && !closeOldestUnproven()) {
                 stranger(connection.channel(), "more than " + MAX_HANDSHAKES + " unfinished handshakes");
@@ -347,6 +367,17 @@ final class Hub {
         }
         connections.add(connection);
         return true;
+    }
+
+    /**
+     * Keeps a connection on which nothing has arrived, because it may be a peer's {@link IdleConnection}. A peer has
+     * two while it renews its own. The oldest gives way, so a stranger's or that of a vanished host does not stay.
+     */
+    void keepIdle(Connection connection) {
+        idle.add(connection);
+        while (idle.size() > 2 * peers.size()) {
+            idle.iterator().next().close("more connections are idle than the peers need");
+        }
     }
 
     /** Makes room for a handshake, so that silent strangers cannot keep peers out. Returns whether it has. */
@@ -475,6 +506,7 @@ final class Hub {
     /** Handles the end of a connection, whether it was established or not. */
     void ended(Connection connection, boolean stood, String reason, boolean rejected) {
         connections.remove(connection);
+        idle.remove(connection);
         Hello hello = connection.hello();
         Peer dialled = connection.dialled();
         Peer peer = hello == null ? dialled : peers.get(hello.node());

@@ -4,6 +4,7 @@ import dev.handover.NodeId;
 import dev.handover.replication.transport.Hello;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The address at which the last connected process of a peer listens. Only a refusal at this address shows that the
  * process has ended. The peer's name can still lead to the address of an earlier process, because settings,
- * registrations and name servers change later than the process moves.
+ * registrations and name servers change later than the process moves. A firewall can refuse, too, so the process must
+ * also have closed the {@link IdleConnection} to this address.
  *
  * <p>A dialled connection proves the address. If the peer has dialled, a {@link Probe} checks the peer's announced
  * address, and is repeated until that process answers. Confined to the event loop.
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class ProcessAddress {
     private final Hub hub;
     private final NodeId peer;
+    private final Runnable onIdleClose;
 
     /** The incarnation of the last connected process; null if none was connected. */
     private @Nullable UUID process;
@@ -26,6 +29,9 @@ final class ProcessAddress {
     private @Nullable UUID number;
     /** Null if unknown. While the first probe is in progress, it is the address of that probe. */
     private @Nullable InetSocketAddress address;
+
+    /** The connection to that address; null while there is no address. */
+    private @Nullable IdleConnection idle;
 
     private boolean proven;
     private boolean connected;
@@ -36,9 +42,10 @@ final class ProcessAddress {
 
     private @Nullable ScheduledFuture<?> pause;
 
-    ProcessAddress(Hub hub, NodeId peer) {
+    ProcessAddress(Hub hub, NodeId peer, Runnable onIdleClose) {
         this.hub = hub;
         this.peer = peer;
+        this.onIdleClose = onIdleClose;
     }
 
     /** Returns the resolved address; null if it is unknown. */
@@ -52,6 +59,11 @@ final class ProcessAddress {
         return process == null || address != null && address.equals(refusing);
     }
 
+    /** Returns whether a refusal at the address cannot be that of a firewall, or no process was connected. */
+    boolean hasClosed() {
+        return process == null || idle != null && idle.showsEnd();
+    }
+
     /**
      * Returns whether another process has answered at the address of the last connected one. A wrong secret does not
      * show that, because a running peer may have another one for a moment after the database was replaced.
@@ -63,6 +75,10 @@ final class ProcessAddress {
     /** Sets the address that the peer announces; null if there is none. */
     void announced(@Nullable InetSocketAddress target) {
         announced = target;
+        if (target == null) {
+            proven = false;
+            locate(null);
+        }
         beginCheck();
     }
 
@@ -74,20 +90,37 @@ final class ProcessAddress {
      */
     void connected(UUID incarnation, @Nullable UUID processNumber, @Nullable InetSocketAddress dialled) {
         number = processNumber;
-        if (dialled != null || !incarnation.equals(process)) {
-            process = incarnation;
-            address = dialled;
-            proven = dialled != null;
-            failures = 0;
-        }
         connected = true;
+        if (!incarnation.equals(process)) {
+            process = incarnation;
+            proven = false;
+            failures = 0;
+            locate(null);
+        }
+        proven |= dialled != null;
+        locate(dialled == null ? address : dialled);
         beginCheck();
     }
 
     /** Ends the checks, because the connection is lost. */
     void disconnected() {
         connected = false;
+        locate(address);
         abandonCheck();
+    }
+
+    /** Sets the address, and keeps the idle connection to it. */
+    private void locate(@Nullable InetSocketAddress at) {
+        if (!Objects.equals(at, address)) {
+            if (idle != null) {
+                idle.abandon();
+            }
+            address = at;
+            idle = at == null ? null : new IdleConnection(hub, at, onIdleClose);
+        }
+        if (idle != null) {
+            idle.peerIsConnected(connected);
+        }
     }
 
     private void abandonCheck() {
@@ -104,7 +137,7 @@ final class ProcessAddress {
         if (proven || !connected || hub.isClosing()) {
             return;
         }
-        address = null;
+        locate(null);
         int mine = check;
         if (target != null && target.isUnresolved()) {
             hub.resolve(target, resolved -> probe(mine, resolved));
@@ -122,7 +155,7 @@ final class ProcessAddress {
             return;
         }
         if (failures == 0) {
-            address = at; // a process that ends within this round trip is recognised, too
+            locate(at); // a process that ends within this round trip is recognised, too
         }
         hub.probe(at, peer, answer -> answered(mine, at, answer));
     }
@@ -133,12 +166,12 @@ final class ProcessAddress {
         }
         Hello hello = answer.hello();
         if (hello != null && hello.incarnation().equals(process)) {
-            address = at;
+            locate(at);
             proven = true;
             return;
         }
         if (!answer.dropped()) { // a process that is closing drops new connections
-            address = null;
+            locate(null);
             hub.dialFailed(
                     peer,
                     "it is connected, but does not answer at " + at + ". Until it does, only time-outs detect its end."

@@ -435,10 +435,9 @@ class HandshakeTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldNotDialInAHotLoopWhenConnectionsDoNotLast(boolean epoll) throws Exception {
-        try (ServerSocket flapping = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+        try (PeerPort flapping = new PeerPort();
                 Node a = Node.start("a", epoll)) {
-            flapping.setSoTimeout(20_000);
-            a.transport.connectTo(Map.of(S, (InetSocketAddress) flapping.getLocalSocketAddress()));
+            a.transport.connectTo(Map.of(S, flapping.address()));
             long begin = System.nanoTime();
             for (int i = 0; i < 14; i++) {
                 try (Stranger s = new Stranger(flapping.accept())) {
@@ -457,10 +456,9 @@ class HandshakeTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldDialAgainAtOnceWhenADyingProcessTakesTheDialAndDropsIt(boolean epoll) throws Exception {
-        try (ServerSocket dying = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+        try (PeerPort dying = new PeerPort();
                 Node a = Node.start("a", epoll, 0, s -> s.redial(Duration.ofSeconds(30), Duration.ofSeconds(30)))) {
-            dying.setSoTimeout(20_000);
-            a.transport.connectTo(Map.of(S, (InetSocketAddress) dying.getLocalSocketAddress()));
+            a.transport.connectTo(Map.of(S, dying.address()));
             try (Stranger s = new Stranger(dying.accept())) {
                 assertThat(s.read().type()).isEqualTo(Wire.HELLO);
                 s.hello("s", "a");
@@ -470,13 +468,9 @@ class HandshakeTest {
             dying.accept().close();
             dying.accept().close();
             Socket last = dying.accept();
-            stopListening(dying);
+            dying.end();
             last.close();
             a.await("refused", S); // and not after the pause of 30 s
         }
-    }
-
-    private static void stopListening(ServerSocket socket) throws IOException {
-        socket.close();
     }
 }

@@ -46,7 +46,8 @@ public interface TransportListener {
 
     /**
      * The peer's host has refused a connection: no process listens at the address. If the peer has been connected, it
-     * must be the address at which that process has listened, because this counts as evidence of its end.
+     * must be the address at which that process has listened, because this counts as evidence of its end. A
+     * refusal that a firewall may have sent while that process runs must not be reported.
      */
     void refused(NodeId peer);
 

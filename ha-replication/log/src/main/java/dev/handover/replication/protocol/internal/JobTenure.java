@@ -86,7 +86,7 @@ final class JobTenure {
 
     /**
      * Stops relying on the pledges that a node has given so far. Without a connection, it drops them as soon as its
-     * dial is refused, and a proxy or a firewall can do that while this process runs.
+     * dial is refused, and a proxy can do that while this process runs.
      */
     void disconnected(NodeId node) {
         for (FollowerProgress follower : group.followers.values()) {
