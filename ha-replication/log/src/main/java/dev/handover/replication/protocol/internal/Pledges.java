@@ -23,7 +23,8 @@ final class Pledges {
     /** The period of a request that ends the pledges to its sender. */
     private static final long RELEASE = 0;
 
-    private record Given(long epoch, long untilNanos, long lengthNanos) {}
+    /** @param assumed whether only an earlier process of this replica may have given it */
+    private record Given(long epoch, long untilNanos, long lengthNanos, boolean assumed) {}
 
     private final LongSupplier now;
     private final BiConsumer<NodeId, Message.OfCore> send;
@@ -84,7 +85,7 @@ final class Pledges {
             // The sender may lead again, and this message may be late.
             given.computeIfPresent(from.node(), (node, pledge) -> pledge.epoch <= request.epoch() ? null : pledge);
         } else if (length > 0 && request.epoch() >= highestEpoch) {
-            give(from.node(), request.epoch(), length);
+            give(from.node(), request.epoch(), length, false);
             send.accept(from.node(), new Message.LeaseGranted(-length, request.sentNanos()));
         }
     }
@@ -94,22 +95,28 @@ final class Pledges {
         if (patienceNanos > 0
                 && configuration.isInSync(self)
                 && !configuration.leader().equals(self)) {
-            give(configuration.leader().node(), configuration.epoch(), patienceNanos);
+            give(configuration.leader().node(), configuration.epoch(), patienceNanos, true);
         }
     }
 
-    private void give(NodeId holder, long epoch, long lengthNanos) {
+    private void give(NodeId holder, long epoch, long lengthNanos, boolean assumed) {
         dropExpired();
         given.merge(
                 holder,
-                new Given(epoch, now.getAsLong() + lengthNanos, lengthNanos),
-                (old, next) ->
-                        new Given(Math.max(old.epoch, epoch), Math.max(old.untilNanos, next.untilNanos), lengthNanos));
+                new Given(epoch, now.getAsLong() + lengthNanos, lengthNanos, assumed),
+                (old, next) -> new Given(
+                        Math.max(old.epoch, epoch), Math.max(old.untilNanos, next.untilNanos), lengthNanos, assumed));
     }
 
-    /** The process of that node has ended, or it has lost the connection and no longer relies on the pledge. */
+    /**
+     * The process of that node has ended, or it has lost the connection and no longer relies on the pledge. An assumed
+     * pledge stays: without an earlier connection, the transport cannot tell a firewall from the end of a process.
+     */
     void holderEnded(NodeId holder) {
-        given.remove(holder);
+        Given pledge = given.get(holder);
+        if (pledge != null && !pledge.assumed) {
+            given.remove(holder);
+        }
     }
 
     /** Returns the length of the pledge that this node holds; 0 if it holds none. */
