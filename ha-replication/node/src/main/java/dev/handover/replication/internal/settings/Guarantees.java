@@ -156,7 +156,7 @@ public record Guarantees(
             case DATABASE ->
                 "a successor "
                         + waits(restartsQuickly ? shortWaitNanos(read) : completeWaitNanos(storeLease.toNanos(), read))
-                        + " and has every write";
+                        + " and has every write that the database has kept";
         };
     }
 
