@@ -82,6 +82,18 @@ public interface StateMachine {
     }
 
     /**
+     * Returns whether an outcome is told only when the log has recorded it, which takes a second commit. That is the
+     * default, so no crash and no later release turns an accepted command into a rejected one, or the reverse.
+     *
+     * <p>Return false to save that commit, if all your releases and settings accept and reject the same commands. The
+     * value is read once, and that of the leader applies to the group, so you can change it in a rolling restart. A
+     * class that wraps a state machine should return the value of that.
+     */
+    default boolean recordsOutcomes() {
+        return true;
+    }
+
+    /**
      * Answers a query without changing anything. Its exceptions reach the caller. Query and answer are copied, so an
      * array of the state may be returned.
      */

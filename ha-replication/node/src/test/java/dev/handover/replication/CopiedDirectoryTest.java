@@ -148,7 +148,7 @@ class CopiedDirectoryTest {
         for (int start = 0; start < 3; start++) {
             assertThat(faultOf(cluster, "a"))
                     .as("start " + start)
-                    .contains("it ends at entry " + last + ", and entry " + (last + 5) + " of epoch 1 was committed");
+                    .contains("it ends at entry " + last + ", and entry " + (last + 10) + " of epoch 1 was committed");
         }
     }
 

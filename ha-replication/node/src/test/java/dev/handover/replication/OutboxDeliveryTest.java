@@ -56,7 +56,7 @@ class OutboxDeliveryTest {
     void shouldRepeatNothingAfterARoundThatFoundNoMessages() throws Exception {
         Recipient recipient = new Recipient();
         OutboxDelivery delivery = outbox.internals();
-        outbox.add(bytes("first"));
+        delivery.state().release(outbox.add(bytes("first")));
         outbox.deliver(recipient::take);
         delivery.connect(new Link());
         delivery.leads(true);
@@ -65,7 +65,7 @@ class OutboxDeliveryTest {
         delivery.leads(false); // there is no call to interrupt
         delivery.leads(true);
 
-        outbox.add(bytes("second"));
+        delivery.state().release(outbox.add(bytes("second")));
         delivery.onMessagesChanged();
         Await.until("it is acknowledged", () -> outbox.backlog().messages() == 0);
         assertThat(recipient.calls()).isEqualTo(1);

@@ -119,7 +119,9 @@ class RejectionTest {
             assertThat(text(node.log().query(bytes("")).get(20, TimeUnit.SECONDS)))
                     .isEqualTo("6");
             assertThat(node.log().status().fault()).isNull();
-            assertThat(((Doubling) node.journal()).asked).hasValue(18);
+            assertThat(((Doubling) node.journal()).asked)
+                    .as("a follower leaves rejected commands out")
+                    .hasValue(node.log().status().role().leads() ? 18 : 6);
         }
     }
 

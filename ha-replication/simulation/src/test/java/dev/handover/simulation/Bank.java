@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.CommandRejectedException;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
-import dev.handover.ReplicaFaultedException;
 import dev.handover.Role;
 import dev.handover.event.HaEvent;
 import dev.handover.internal.BuildIdentity;
 import dev.handover.replication.Command;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.Outbox;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.StateSnapshot;
@@ -78,7 +78,10 @@ final class Bank implements AutoCloseable {
         BULKY_STATE,
         /** Has a snapshot whose upload takes many statements. */
         HUGE_STATE,
-        ACCEPTS
+        ACCEPTS,
+        NO_RECORDS,
+        /** Adds each accepted amount to an outbox. */
+        OUTBOX
     }
 
     /** A command is an amount in one byte, which an id may follow. */
@@ -86,6 +89,7 @@ final class Bank implements AutoCloseable {
         private final Set<Trait> traits;
         private final boolean order = random.nextBoolean();
         private final long noise = random.nextLong();
+        final Outbox outbox = new Outbox();
         long blocksNanos;
         int leaderships;
         long total;
@@ -117,6 +121,9 @@ final class Bank implements AutoCloseable {
                 total += traits.contains(Trait.COUNTS_REJECTIONS) ? 1 : 0;
                 throw new CommandRejectedException("not " + amount);
             }
+            if (traits.contains(Trait.OUTBOX)) {
+                outbox.add(new byte[] {(byte) amount});
+            }
             isLimited |= amount == 0 && traits.contains(Trait.LIMIT_BY_COMMAND);
             total += amount + (amount == LARGE && traits.contains(Trait.FEE) ? 1 : 0);
             byte[] answer = new byte[traits.contains(Trait.NEW_ANSWER) ? 9 : 8];
@@ -126,6 +133,16 @@ final class Bank implements AutoCloseable {
                 answer[order ? 0 : 1] = 1;
             }
             return answer;
+        }
+
+        @Override
+        public Outbox outbox() {
+            return traits.contains(Trait.OUTBOX) ? outbox : null;
+        }
+
+        @Override
+        public boolean recordsOutcomes() {
+            return !traits.contains(Trait.NO_RECORDS);
         }
 
         @Override
@@ -222,8 +239,6 @@ final class Bank implements AutoCloseable {
         ReplicatedLog log;
         BlueGreen service;
         private CompletableFuture<?> readiness;
-        /** When its replay was checked; 0 before. With a colour, it is ready only later. */
-        long checkedNanos;
 
         private Pod(String name, String version, Set<Trait> traits) {
             this.name = name;
@@ -240,8 +255,7 @@ final class Bank implements AutoCloseable {
             node = builder.start();
             node.events().subscribe(events::add);
             log = node.join(GROUP, account);
-            CompletableFuture<?> inSync =
-                    log.awaitInSync(Duration.ofMinutes(20)).thenRun(() -> checkedNanos = simulator.nowNanos());
+            CompletableFuture<?> inSync = log.awaitInSync(Duration.ofMinutes(20));
             if (name.matches("(blue|green)\\d*")) {
                 process.park(Duration.ofSeconds(3).toNanos()); // the colour is known only after the replay
                 service = BlueGreen.builder(node, "bank")
@@ -279,17 +293,6 @@ final class Bank implements AutoCloseable {
         /** Returns whether the amount was accepted. */
         boolean book(int amount) {
             return count(amount, ended(log.submit(new byte[] {(byte) amount})));
-        }
-
-        /** A laxer leader may accept the amount. This instance can then stop itself before it has answered. */
-        void bookOrStop(int amount) {
-            CompletableFuture<byte[]> answer = ended(log.submit(new byte[] {(byte) amount}));
-            if (answer.handle((result, failure) -> failure).join() instanceof ReplicaFaultedException) {
-                stopsItself("rejects the command at index");
-                acknowledged += amount;
-            } else {
-                count(amount, answer);
-            }
         }
 
         private boolean count(int amount, CompletableFuture<byte[]> answer) {

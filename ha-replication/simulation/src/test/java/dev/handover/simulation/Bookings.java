@@ -7,7 +7,6 @@ import dev.handover.archive.internal.database.DatabaseArchiveStore;
 import dev.handover.replication.Consistency;
 import dev.handover.simulation.Bank.Pod;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -16,17 +15,8 @@ import java.util.concurrent.CompletionException;
 
 /** What the callers of a {@link Bank} have submitted, and what they were told. */
 final class Bookings {
-    /** The stated limit of a quarter of a second, and the time for the commit of a record with a quick store. */
-    private static final long UNRECORDED_NANOS = Duration.ofMillis(280).toNanos();
-
-    /** A command may still be applied this long after its leader has failed, because messages are in transit. */
-    private static final long TRANSIT_NANOS = Duration.ofMillis(30).toNanos();
-
-    /** After this time without a fault, a command that was applied has its record. */
-    private static final long SETTLED_NANOS = Duration.ofSeconds(3).toNanos();
-
-    /** A time in which the stated limit lets a successor decide commands again. */
-    private record Exposure(long fromNanos, long toNanos, long submittedBeforeNanos) {}
+    /** What a read has returned. */
+    private record State(BitSet booked, long total) {}
 
     /** One command. */
     final class Booking {
@@ -34,8 +24,9 @@ final class Bookings {
         final int amount;
         final Pod pod;
         final long submittedNanos = bank.simulator.nowNanos();
-        long toldNanos = Long.MAX_VALUE;
-        boolean isAccepted;
+        long answeredNanos;
+        private long toldNanos = Long.MAX_VALUE;
+        private boolean isAccepted;
         boolean isPending = true;
         private boolean isBulky;
 
@@ -44,24 +35,22 @@ final class Bookings {
         private boolean isAcceptedSomewhere;
         private boolean isRejectedSomewhere;
 
-        /** Whether a read has shown the outcome, which was open until then. */
-        private boolean isSettled;
-
         private Booking(Pod pod, int amount) {
             this.pod = pod;
             this.amount = amount;
         }
 
-        /** Returns whether a successor may have decided it again. */
-        boolean isExposed() {
-            return exposures.stream()
-                    .anyMatch(time -> firstAppliedNanos > time.fromNanos
-                            && firstAppliedNanos < time.toNanos
-                            && submittedNanos < time.submittedBeforeNanos);
+        private boolean isFinal() {
+            return toldNanos != Long.MAX_VALUE;
         }
 
-        private boolean isFinal() {
-            return isSettled || toldNanos != Long.MAX_VALUE && (amount <= Bank.SMALL || !isExposed());
+        private void tell(boolean accepted) {
+            if (!isFinal()) {
+                isAccepted = accepted;
+                toldNanos = bank.simulator.nowNanos();
+            } else if (isAccepted != accepted) {
+                reversed.add(this);
+            }
         }
 
         /** Returns whether the history has, or may get, this outcome. */
@@ -78,8 +67,9 @@ final class Bookings {
 
     private final Bank bank;
     private final List<Booking> all = new ArrayList<>();
-    private final List<Exposure> exposures = new ArrayList<>();
+
     private final List<Booking> pending = new ArrayList<>();
+    private final List<Booking> reversed = new ArrayList<>();
 
     /** The bookings on which releases disagree. */
     final List<Booking> disputed = new ArrayList<>();
@@ -88,11 +78,6 @@ final class Bookings {
 
     /** When a large command was last applied for the first time. */
     long bulkAppliedNanos;
-
-    /** How long the store takes for an answer. A record may need two. */
-    long storeNanos;
-
-    private long disturbedNanos;
 
     Bookings(Bank bank) {
         this.bank = bank;
@@ -121,9 +106,9 @@ final class Bookings {
         pod.log.submit(command).whenComplete((answer, failure) -> {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
             if (booking.isPending && (cause == null || cause instanceof CommandRejectedException)) {
-                booking.isAccepted = cause == null;
-                booking.toldNanos = bank.simulator.nowNanos();
-                servedNanos = booking.toldNanos;
+                booking.tell(cause == null);
+                booking.answeredNanos = bank.simulator.nowNanos();
+                servedNanos = booking.answeredNanos;
             }
             booking.isPending = false;
         });
@@ -136,68 +121,32 @@ final class Bookings {
         return pending;
     }
 
-    /** Returns how long a command may lack its record. */
-    long unrecordedNanos() {
-        return UNRECORDED_NANOS + 2 * storeNanos;
-    }
-
-    /** Notes that the leader fails now, and may still answer during this time. */
-    void leaderFails(Duration time) {
-        long now = bank.simulator.nowNanos();
-        exposures.add(new Exposure(now - unrecordedNanos(), now + time.toNanos() + TRANSIT_NANOS, Long.MAX_VALUE));
-        disturbed(time);
-    }
-
-    /** Notes that the leader may answer commands in this time from now on, although it is already replaced. */
-    void expose(Duration from, Duration to) {
-        long now = bank.simulator.nowNanos();
-        exposures.add(new Exposure(now + from.toNanos(), now + to.toNanos(), Long.MAX_VALUE));
-    }
-
-    /** Does the same only for the commands that a transfer which begins now cannot hold any more. */
-    void exposeWaiting(Duration from, Duration to) {
-        long now = bank.simulator.nowNanos();
-        exposures.add(new Exposure(now + from.toNanos(), now + to.toNanos(), now + TRANSIT_NANOS));
-    }
-
-    /** Notes that records may be late during this time. */
-    void disturbed(Duration time) {
-        disturbedNanos = Math.max(disturbedNanos, bank.simulator.nowNanos() + time.toNanos());
-    }
-
     /**
      * Reads the state of an instance, and compares it with what callers were told before. Completes with the
-     * contradiction, or an empty text. An old booking that has no final outcome gets the one that the read shows.
-     *
-     * @param graceNanos disputed bookings that are younger are not compared
+     * contradiction, or an empty text. What the read shows of a booking counts as told, too.
      */
-    CompletableFuture<String> audit(Pod pod, long graceNanos) {
-        long asked = bank.simulator.nowNanos();
-        return pod.log.read(Consistency.LINEARIZABLE, () -> {
-            BitSet booked = pod.account.booked;
-            for (Booking booking : all) {
-                long age = booking.amount > Bank.SMALL ? graceNanos : 0;
-                if (!booking.isFinal()) {
-                    settleIfOld(booking, pod, asked);
-                } else if (booking.toldNanos < asked - age && booked.get(booking.id) != booking.isAccepted) {
-                    return pod.name + " contradicts " + booking;
-                }
-            }
-            long sum = booked.stream().map(id -> all.get(id).amount).sum();
-            return sum == pod.account.total ? "" : pod.name + " has applied a booking twice";
-        });
+    CompletableFuture<String> audit(Pod pod) {
+        long askedNanos = bank.simulator.nowNanos();
+        return pod.log
+                .read(Consistency.LINEARIZABLE, () -> new State((BitSet) pod.account.booked.clone(), pod.account.total))
+                .thenApply(state -> compare(pod, state, askedNanos));
     }
 
-    private void settleIfOld(Booking booking, Pod pod, long askedNanos) {
-        long since = Math.max(booking.firstAppliedNanos, Math.max(disturbedNanos, pod.checkedNanos));
-        if (!booking.isPending && since < askedNanos - SETTLED_NANOS) {
-            booking.isSettled = true;
-            booking.isAccepted = pod.account.booked.get(booking.id);
-            booking.toldNanos = bank.simulator.nowNanos();
+    private String compare(Pod pod, State state, long askedNanos) {
+        for (Booking booking : all) {
+            boolean isBooked = state.booked.get(booking.id);
+            if (isBooked && !booking.isFinal()) {
+                booking.tell(true);
+            } else if (isBooked ? !booking.isAccepted : booking.isAccepted && booking.toldNanos < askedNanos) {
+                return pod.name + " contradicts " + booking;
+            }
         }
+        long sum = state.booked.stream().map(id -> all.get(id).amount).sum();
+        return sum == state.total ? "" : pod.name + " has applied a booking twice";
     }
 
     void assertComplete(Pod pod) {
-        assertThat(bank.ended(audit(pod, 0)).join()).isEmpty();
+        assertThat(bank.ended(audit(pod)).join()).isEmpty();
+        assertThat(reversed).as("the bookings with both outcomes").isEmpty();
     }
 }

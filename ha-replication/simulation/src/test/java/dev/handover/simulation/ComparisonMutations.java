@@ -11,15 +11,15 @@ final class ComparisonMutations {
     private static final String TRANSFER = "protocol/internal/Transfer";
 
     static final List<NodeMutation> ALL = List.of(
-            life("o1-records-come-late", COMPARISON, "recorder.record(); // not if", "// not if"),
+            life("o1-answer-before-the-record", "GroupApplier", "if (!heldAnswers.isClosed())", "if (true)"),
+            of("o1-read-before-the-record", "ReadRequest", "|| !gate.isClosed()", "|| true"),
             of("o2-transfer-without-record", TRANSFER, "if (hasLastRecord(leading, best))", "if (true)"),
-            life("o2-stop-without-record", "LeaderRole", "&& !appends.lacksRecord())", ")"),
-            life(
-                    "o3-rejected-is-applied",
-                    OUTCOMES,
-                    "return record != null && record.rejects(index);",
-                    "return false;"),
-            of("o3-other-build-applies-at-once", COMPARISON, "&& ahead.leaderMark() == mark", ""),
+            life("o3-rejected-is-applied", OUTCOMES, "return record == null || !record.rejects(index)", "return true"),
+            of(
+                    "o3-follower-applies-at-once",
+                    COMPARISON,
+                    "term != 0 && ahead.leaderEpoch() >= term ?",
+                    "clearance.hasPassed() ?"),
             life("o3-log-is-not-read-ahead", "RecordFlow", "core.isApplierFull()", "false"),
             life("o4-difference-is-ignored", OUTCOMES, "if (release.mustAgreeWith(record.release()))", "if (false)"),
             of(
@@ -30,7 +30,6 @@ final class ComparisonMutations {
             of("o5-ready-before-the-check", "Clearance", "hasPassed = !ofApplication", "hasPassed = true"),
             of("o8-start-is-not-archived", "Repair", "source.startingSnapshot()", "0"),
             of("o8-start-is-not-passed-on", "SnapshotTaker", "askers.isEmpty() ? neededIndex : position.index()", "0"),
-            life("o1-record-has-its-own-commit", "RecordFlow", "(expectsBatch || gathers)", "false"),
             life("r18-stopping-member-only-objects", "FailoverCandidate", "return isNeeded", "return false"),
             of("o1-mark-is-not-kept", "GroupApplier", "SessionsCodec.markOf(restored)", "0"),
             of("o3-replay-ends-at-the-snapshot", "SnapshotRestorer", "ahead.readIndex() < last", "false"),

@@ -264,16 +264,22 @@ enum ReleaseStory {
             pods.subList(0, 2).forEach(Pod::hasEverything);
         }
     },
-    /** The follower takes a snapshot of its own outcome, before the record can arrive. */
+    /** The leader is so slow that the follower does not wait for the record, and takes a snapshot of its own outcome. */
     FOLLOWER_WITH_A_LAXER_SETTING_IS_HEALED_BY_ITS_RESTART {
         @Override
         void play(Bank bank) {
             Pod leader = bank.start("a", "1", LIMIT).ready();
             Pod lax = bank.start("b", "1").ready();
-            bank.simulator.sleep(Duration.ofSeconds(1));
             assertThat(leader.book(LARGE)).isFalse();
-            bank.simulator.sleep(Duration.ofMillis(30));
+            lax.hasEverything();
+            leader.account.blocksNanos = Duration.ofMillis(400).toNanos();
+            CompletableFuture<byte[]> answer = leader.log.submit(new byte[] {LARGE});
+            bank.await("the follower applies it", () -> lax.account.total == LARGE);
+            leader.account.blocksNanos = 0;
+            CompletableFuture<Long> read = lax.read();
             assertThat(bank.ended(lax.log.snapshot())).isCompletedExceptionally();
+            assertThat(bank.ended(read)).isCompletedExceptionally();
+            assertThat(answer).isCompletedExceptionally();
             lax.stopsItself("rejects the command at index").restart("1").ready().hasEverything();
         }
     },
@@ -337,28 +343,28 @@ enum ReleaseStory {
             assertThat(heir.log.status().role()).isEqualTo(Role.LEADER);
         }
     },
-    /** The old leader would answer until it learns of the transfer, and its successor would decide otherwise. */
-    TRANSFER_TO_ANOTHER_BUILD_OUTLASTS_A_SLOW_STORE {
+    /** The successor would otherwise accept a command that the old leader has rejected, which would stop that one. */
+    TRANSFER_RECORDS_THE_LAST_COMMANDS_FIRST {
         @Override
         void play(Bank bank) {
             Pod strict = bank.start("a", "2", LIMIT).ready();
             Pod lax = bank.start("b", "1").ready();
             strict.trickle(1);
-            CompletableFuture<?> transfer = transferWithSlowVoters(bank, strict, lax);
-            // The amounts alternate, so that the total tells a held command from the rejected one before it.
-            for (int i = 0; !transfer.isDone() && !lax.log.status().role().leads(); i++) {
-                assertThat(i).as("the commands that were not held").isLessThan(2);
-                strict.bookOrStop(LARGE - i % 2);
-            }
-            bank.ended(transfer);
+            strict.account.blocksNanos = Duration.ofMillis(50).toNanos();
+            CompletableFuture<byte[]> answer = strict.log.submit(new byte[] {LARGE});
+            bank.simulator.sleep(Duration.ofMillis(30));
+            bank.ended(strict.log.transferTo(lax.node.id()));
+
+            assertThat(bank.ended(answer)).isCompletedExceptionally();
             lax.hasEverything();
+            strict.hasEverything();
         }
     },
-    TRANSFER_WITHIN_A_BUILD_SERVES_BESIDE_A_SLOW_STORE {
+    TRANSFER_SERVES_BESIDE_A_SLOW_STORE {
         @Override
         void play(Bank bank) {
             Pod a = bank.start("a", "1").ready();
-            Pod b = bank.start("b", "1").ready();
+            Pod b = bank.start("b", "2").ready();
             a.trickle(1);
             CompletableFuture<?> transfer = transferWithSlowVoters(bank, a, b);
             while (!transfer.isDone()) {

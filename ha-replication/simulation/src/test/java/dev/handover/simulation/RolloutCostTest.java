@@ -6,6 +6,7 @@ import static dev.handover.simulation.Bank.Trait.COUNTS_REJECTIONS;
 import static dev.handover.simulation.Bank.Trait.HUGE_STATE;
 import static dev.handover.simulation.Bank.Trait.LIMIT;
 import static dev.handover.simulation.Bank.Trait.NEW_ANSWER;
+import static dev.handover.simulation.Bank.Trait.NO_RECORDS;
 import static dev.handover.simulation.Bank.Trait.RANDOM_ORDER;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -41,10 +42,10 @@ class RolloutCostTest {
 
     // ---- records
 
-    /** A caller that pauses for a little longer than a commit meets the end of the record's commit. */
+    /** One commit is that of the record, which must not wait for a timer or for another command. */
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 5, 15, 28, 35, 45, 70, 200})
-    void shouldWriteInOneCommitBesideAnotherBuild(int pauseMillis) {
+    @ValueSource(ints = {0, 1, 15, 45, 200})
+    void shouldWriteInTwoCommits(int pauseMillis) {
         Pod leader = twoBuildsThatWriteThrough().get(0);
 
         Duration write = median(() -> {
@@ -52,11 +53,38 @@ class RolloutCostTest {
             return timeOf(leader.log.submit(new byte[] {SMALL}));
         });
 
-        assertThat(write).isLessThan(COMMIT.plusMillis(3));
+        assertThat(write).isLessThan(COMMIT.multipliedBy(2).plusMillis(1));
     }
 
     @Test
-    void shouldNotHoldARecordBackFromACallerThatReadsItsWriteOnTheOtherBuild() {
+    void shouldWriteInOneCommitWithoutRecords() {
+        Pod leader = bank.start("a", "1", NO_RECORDS).ready();
+        bank.delayStore(COMMIT, List.of());
+
+        assertThat(median(() -> timeOf(leader.log.submit(new byte[] {SMALL})))).isLessThan(COMMIT.plusMillis(1));
+    }
+
+    /** If records had commits of their own, a command and its record would each wait for another one's commit. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 8, 100})
+    void shouldShareTheCommitOfARecordWithTheNextBatch(int callers) {
+        Pod leader = twoBuildsThatWriteThrough().get(0);
+        int rounds = 30;
+        CompletableFuture<?>[] loops = new CompletableFuture<?>[callers];
+        for (int i = 0; i < callers; i++) {
+            loops[i] = leader.log.submit(new byte[] {SMALL});
+            for (int round = 1; round < rounds; round++) {
+                loops[i] = loops[i].thenCompose(answer -> leader.log.submit(new byte[] {SMALL}));
+            }
+            bank.simulator.sleep(COMMIT.multipliedBy(2).dividedBy(callers).plusMillis(1));
+        }
+
+        assertThat(timeOf(CompletableFuture.allOf(loops)).dividedBy(rounds))
+                .isLessThan(COMMIT.multipliedBy(5).dividedBy(2));
+    }
+
+    @Test
+    void shouldReadAWriteOnAFollowerWithoutAFurtherCommit() {
         List<Pod> pods = twoBuildsThatWriteThrough();
 
         Duration read = median(() -> {
@@ -64,19 +92,10 @@ class RolloutCostTest {
             return timeOf(pods.get(1).read());
         });
 
-        assertThat(read).isLessThan(COMMIT.plusMillis(10));
-    }
-
-    @Test
-    void shouldAppendAWaitingRecordWhenNoFurtherCommandComes() {
-        List<Pod> pods = twoBuildsThatWriteThrough();
-        median(() -> timeOf(pods.get(0).log.submit(new byte[] {SMALL})));
-
-        assertThat(timeOf(pods.get(1).read())).isLessThan(COMMIT.multipliedBy(2).plusMillis(10));
+        assertThat(read).isLessThan(ofMillis(5));
     }
 
     private List<Pod> twoBuildsThatWriteThrough() {
-        bank.settings = builder -> builder.writeThrough(true);
         List<Pod> pods =
                 List.of(bank.start("a", "1").ready(), bank.start("b", "2").ready());
         bank.delayStore(COMMIT, List.of());
@@ -103,9 +122,9 @@ class RolloutCostTest {
 
     /** The transfer's own time-out is 2 s. */
     @ParameterizedTest
-    @CsvSource({"1, 3500, 0, 600", "2, 3500, 3500, 3600", "2, 9000, 4000, 4100"})
-    void shouldHoldCommandsForAnotherBuildWhileTheStoreHasNotAnswered(
-            String version, long stallMillis, long leastMillis, long mostMillis) {
+    @CsvSource({"1, 3500", "2, 3500", "2, 9000"})
+    void shouldHoldCommandsOnlyBrieflyWhileTheStoreHasNotAnswered(String version, long stallMillis) {
+        bank.settings = builder -> builder.writeThrough(false);
         Pod leader = bank.start("a", "1").ready();
         Pod heir = bank.start("b", version).ready();
         leader.trickle(1);
@@ -115,7 +134,7 @@ class RolloutCostTest {
 
         Duration write = timeOf(leader.log.submit(new byte[] {SMALL})).plusMillis(10);
 
-        assertThat(write).isBetween(ofMillis(leastMillis), ofMillis(mostMillis));
+        assertThat(write).isLessThan(ofMillis(600));
         bank.await("the heir leads", () -> heir.log.status().role() == Role.LEADER);
     }
 

@@ -4,7 +4,7 @@ import static dev.handover.simulation.Bank.LARGE;
 import static dev.handover.simulation.Bank.Trait.LIMIT;
 import static java.time.Duration.ofMillis;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.handover.CommandRejectedException;
 import dev.handover.Tier;
@@ -16,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A transfer or a stop begins while a command or its record waits for the database (O2). */
@@ -29,7 +28,7 @@ class TransferWithWriteThroughTest {
         bank.close();
     }
 
-    /** After the longest stalls, the leader must also renew its lease within the limit of 3.5 s. */
+    /** Either leader may decide the command, but the answer must be that of the log. */
     @ParameterizedTest
     @ValueSource(ints = {100, 700, 1500, 2100, 2500, 2800})
     void shouldKeepTheOutcomeOfThatCommandAfterAStall(int stallMillis) {
@@ -41,15 +40,20 @@ class TransferWithWriteThroughTest {
         CompletableFuture<byte[]> answer = submitLargeAmount(strict);
         CompletableFuture<?> transfer = strict.log.transferTo(lax.node.id());
 
-        assertThatThrownBy(bank.ended(answer)::join).hasCauseInstanceOf(CommandRejectedException.class);
-        assertThat(bank.ended(transfer)).isCompleted();
+        Throwable failure = catchThrowable(bank.ended(answer)::join);
+        bank.ended(transfer);
+        if (failure == null || failure.getCause() instanceof CommandRejectedException) {
+            bank.acknowledged += failure == null ? LARGE : 0;
+            lax.hasEverything();
+        } else {
+            strict.stopsItself("rejects the command at index");
+        }
         assertThat(lax.log.status().role().leads()).isTrue();
-        lax.hasEverything();
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 700", "2, 3700"})
-    void shouldTransferInTimeIfOnlyTheLeaderCannotWrite(String versionOfHeir, int limitMillis) {
+    @ValueSource(strings = {"1", "2"})
+    void shouldTransferInTimeIfOnlyTheLeaderCannotWrite(String versionOfHeir) {
         Pod leader = leader();
         Pod heir = bank.start("b", versionOfHeir, LIMIT).ready();
         leader.trickle(1);
@@ -60,7 +64,7 @@ class TransferWithWriteThroughTest {
         leader.beginStop(Duration.ZERO);
         bank.await("the heir leads", () -> heir.log.status().role().leads());
 
-        assertThat(Duration.ofNanos(bank.simulator.nowNanos() - begun)).isLessThan(ofMillis(limitMillis));
+        assertThat(Duration.ofNanos(bank.simulator.nowNanos() - begun)).isLessThan(ofMillis(700));
     }
 
     @ParameterizedTest
@@ -77,21 +81,6 @@ class TransferWithWriteThroughTest {
         bank.await("the heir leads", () -> heir.log.status().role().leads());
 
         assertThat(Duration.ofNanos(bank.simulator.nowNanos() - begun)).isLessThan(ofMillis(6500));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"2, 700", "2, 1800", "5, 4500"})
-    void shouldRecordTheLastOutcomeOfALoneLeaderWithinItsDrainTimeout(int drainSeconds, int stallMillis) {
-        bank.settings = builder -> builder.drainTimeout(Duration.ofSeconds(drainSeconds));
-        Pod strict = leader();
-        strict.trickle(1);
-        assertThatThrownBy(bank.ended(strict.log.submit(new byte[] {LARGE}))::join)
-                .hasCauseInstanceOf(CommandRejectedException.class);
-
-        bank.stallStore(ofMillis(stallMillis));
-        strict.stop();
-
-        bank.start("b", "2").ready().hasEverything();
     }
 
     private Pod leader() {

@@ -13,6 +13,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,6 +86,27 @@ class RollingUpgradeTest {
         Await.until(
                 "the group uses the formats of this release",
                 () -> running.get("a").featureLevel() == FeatureLevels.NEWEST);
+    }
+
+    /** The released leader answers before its record is committed. A follower of today applies only after that. */
+    @Test
+    void shouldHoldTheAnswersOfAReleasedLeaderUntilTheyAreRecorded() throws Exception {
+        int written = client.finish();
+        Instance follower = running.values().stream()
+                .filter(one -> !one.isLeader())
+                .findFirst()
+                .orElseThrow();
+        follower.close();
+        Instance next = today(follower.name(), RELEASED_LEVEL);
+        running.put(next.name(), next);
+        next.awaitReady();
+
+        for (int number = written; number < written + 20; number++) {
+            CompletableFuture<List<Integer>> applied =
+                    next.submit(Numbers.command(number)).thenApply(answer -> next.applied());
+            assertThat(applied.get(LIMIT.toSeconds(), TimeUnit.SECONDS)).contains(number);
+        }
+        assertThat(next.isLeader()).isFalse();
     }
 
     /** The leader last, as the manual says. */

@@ -81,6 +81,11 @@ class NeverLeading implements StateMachine {
     }
 
     @Override
+    public boolean recordsOutcomes() {
+        return machine.recordsOutcomes();
+    }
+
+    @Override
     public byte[] query(byte[] query) {
         return machine.query(query);
     }

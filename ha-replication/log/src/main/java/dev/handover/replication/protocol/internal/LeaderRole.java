@@ -147,10 +147,6 @@ final class LeaderRole {
         return quorum.isReconciled() && agent.proposal() == null && state.epochIsDurable();
     }
 
-    boolean isStalledByDatabase() {
-        return quorum.isStalledByDatabase();
-    }
-
     /** Returns the replicas to which the leadership could be transferred. */
     TransferTargets transferTargets() {
         return transferTargets;
@@ -211,7 +207,7 @@ final class LeaderRole {
                         : catchUpThrottle.asksToWait());
     }
 
-    /** O1: records pass all limits, because the callers of their commands already have their answers. */
+    /** O1: records pass all limits, because their commands are accepted, and the callers wait for them. */
     void propose(List<? extends Proposed> commands, List<? extends Proposed> records) {
         Effect.Rejection rejection = commands.isEmpty() ? null : whyRejected();
         if (rejection == null && recovery == null) {

@@ -179,11 +179,6 @@ public final class ReplicaStatus {
         return leading != null && leading.appends().lacksRecord();
     }
 
-    /** Returns whether this replica transfers the leadership or is being stopped. */
-    public boolean isLeaving() {
-        return transfer.isUnderWay() || state.stopping;
-    }
-
     /** Returns whether no further entries are passed to the state machine before it has applied some. */
     public boolean isApplierFull() {
         return state.apply.isFull();

@@ -34,9 +34,6 @@ final class Transfer {
         HANDED_OVER
     }
 
-    /** O2: how long commands are held in all. By default, that is 4 s, which is less than their own time-out. */
-    private static final int HOLD_DRAIN_TIMEOUTS = 2;
-
     private final ReplicaState state;
     private final ConfigurationAgent agent;
     private Phase phase = Phase.NONE;
@@ -68,7 +65,6 @@ final class Transfer {
     /** The applied index when that time was set; negative before commands are held. */
     private long heldIndex;
 
-    private long heldSinceNanos;
     private boolean isAfterFault;
 
     Transfer(ReplicaState state, ConfigurationAgent agent) {
@@ -216,28 +212,20 @@ final class Transfer {
     }
 
     /**
-     * O2: holds new commands, and returns whether the heir knows all outcomes that callers were told. The wait ends
+     * O2: holds new commands, and returns whether the heir knows all outcomes that this replica has applied, so that
+     * its own cannot contradict them. The wait ends
      * when nothing is applied for a failure timeout, and a transfer after a fault does not wait at all.
      */
     private boolean hasLastRecord(LeaderRole leading, FollowerProgress heir) {
         if (!state.records() || isAfterFault || state.disk.standsStill()) {
             return true;
         } else if (heldIndex != state.apply.appliedIndex()) {
-            heldSinceNanos = heldIndex < 0 ? state.now : heldSinceNanos;
+
             heldIndex = state.apply.appliedIndex();
             holdUntilNanos = state.now + state.options.failureTimeoutNanos();
         }
-        if (leading.isStalledByDatabase() && !hasSameBuild(heir)) {
-            // The end of a stall would commit these commands and store the proposal at the same time.
-            long timeout = state.options.failureTimeoutNanos();
-            deadlineNanos = Math.max(deadlineNanos, holdLimitNanos());
-            holdUntilNanos = Math.max(holdUntilNanos, Math.min(state.now + timeout, holdLimitNanos() - timeout));
-        }
-        return !holdsCommands() || leading.appends().isRecordedOn(heir);
-    }
 
-    private long holdLimitNanos() {
-        return heldSinceNanos + HOLD_DRAIN_TIMEOUTS * state.options.drainTimeoutNanos();
+        return !holdsCommands() || leading.appends().isRecordedOn(heir);
     }
 
     private boolean hasSameBuild(FollowerProgress heir) {
@@ -268,11 +256,7 @@ final class Transfer {
         }
         target = heir;
         phase = Phase.PROPOSED;
-        if (heldIndex >= 0 && !state.outcomes.sameBuild().contains(heir.node())) {
-            // O2: that build may decide otherwise, so no command is answered while it may already lead.
-            deadlineNanos = Math.max(deadlineNanos, holdLimitNanos());
-            holdUntilNanos = deadlineNanos;
-        }
+
         Configuration next = state.successor(
                 configuration,
                 heir,

@@ -43,11 +43,13 @@ public final class MarkedAnswer {
 
     /** Encodes a rejection by the state machine. */
     public static byte[] of(CommandRejectedException rejection) {
+        return marked(REJECTED, reasonOf(rejection).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns as much of the message as the caller gets. */
+    public static String reasonOf(CommandRejectedException rejection) {
         String reason = String.valueOf(rejection.getMessage());
-        return marked(
-                REJECTED,
-                (reason.length() > MAX_REASON ? reason.substring(0, MAX_REASON) : reason)
-                        .getBytes(StandardCharsets.UTF_8));
+        return reason.substring(0, Math.min(reason.length(), MAX_REASON));
     }
 
     /** Returns the exception for the caller; null if the command was applied. */

@@ -1,16 +1,20 @@
 package dev.handover.replication.internal.comparison;
 
 import dev.handover.NodeId;
+import dev.handover.coordination.Member;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.comparison.ComparisonMessage.Report;
 import dev.handover.replication.internal.comparison.ComparisonMessage.Ruling;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.values.SnapshotRequest;
 import dev.handover.replication.internal.values.Standing;
+import dev.handover.replication.protocol.internal.Event;
+import dev.handover.replication.protocol.internal.LogEntry;
 import dev.handover.replication.protocol.internal.Message;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -47,8 +51,10 @@ public final class AnswerComparison {
         void dismiss(String reason);
     }
 
-    /** Announced by each node. A node of preview 12 neither reports to a leader without it, nor awaits its reports. */
-    public static final Map<String, String> ATTRIBUTES = Map.of("handover.compares", "2");
+    private static final String RECORDS_FIRST = "handover.records-first";
+
+    /** Announced by each node. A node of preview 12 neither reports to a leader without the first, nor awaits its reports. */
+    public static final Map<String, String> ATTRIBUTES = Map.of("handover.compares", "2", RECORDS_FIRST, "true");
 
     /** O4: how long a replica that cannot replay a command waits for the beginning of the leader's snapshot. */
     private static final long SNAPSHOT_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -60,13 +66,19 @@ public final class AnswerComparison {
     private final Owner owner;
     private final Results results;
     private final MachineRelease release;
-    private final long mark;
+    private final long barrierMark;
     private final Outcomes outcomes;
-    private final OutcomeRecorder recorder;
+
     private final Clearance clearance;
     private final ExchangeTimer timer;
     private final UnrecordedCommands unrecorded = new UnrecordedCommands();
     private final long startedNanos;
+
+    // The last applied barrier.
+    private long barrierIndex;
+    private long barrierEpoch;
+
+    private Set<NodeId> sameBuild = Set.of();
     private @Nullable Judge judge;
     private long judgedTerm;
     private @Nullable NodeId reportedTo;
@@ -81,9 +93,9 @@ public final class AnswerComparison {
         release = ofApplication
                 ? MachineRelease.ofApplication(machine, replica.node().options())
                 : MachineRelease.ofLibrary(machine);
-        mark = release.mark();
+        barrierMark = ofApplication && machine.recordsOutcomes() ? release.mark() | RecordsAhead.RECORDS_FIRST : 0;
         outcomes = new Outcomes(replica, results, release, owner::contradicts);
-        recorder = new OutcomeRecorder(replica, outcomes, mark, owner::hasEnded);
+
         clearance = new Clearance(replica, outcomes, ofApplication);
         timer = new ExchangeTimer(replica);
         startedNanos = replica.environment().nanoTime();
@@ -94,6 +106,15 @@ public final class AnswerComparison {
         return !replies.replies().isEmpty() && replies.replies().get(0).tag() == ComparisonMessage.TAG;
     }
 
+    /** O1: returns whether that leader may answer before its record, as preview 12 does. Any thread. */
+    public boolean answersEarly(NodeId leader) {
+        if (barrierMark == 0) {
+            return false;
+        }
+        Member announced = replica.node().memberOf(leader);
+        return announced == null || !announced.attributes().containsKey(RECORDS_FIRST);
+    }
+
     public Results results() {
         return results;
     }
@@ -102,29 +123,49 @@ public final class AnswerComparison {
         return outcomes;
     }
 
-    public OutcomeRecorder recorder() {
-        return recorder;
-    }
-
     public Clearance clearance() {
         return clearance;
     }
 
-    /** Returns the mark of this replica's barriers; 0 if it records no outcomes. Any thread. */
+    /** Returns the mark of this replica's build; 0 for a state machine of the library. Any thread. */
     public long mark() {
-        return mark;
+        return release.mark();
     }
 
-    /**
-     * O3: returns the index up to which commands may be applied. Only the leader, and followers of its build that have
-     * completed their replay, do not wait for the record.
-     */
+    /** Returns the mark of this replica's barriers; 0 if it records no outcomes as the leader. Any thread. */
+    public long barrierMark() {
+        return barrierMark;
+    }
+
+    /** O3: returns the index up to which commands may be applied. Only the leader does not wait for the record. */
     public long applicableIndex() {
         RecordsAhead ahead = outcomes.ahead();
         long term = replica.standing().leadsSinceEpoch();
-        boolean decides =
-                term != 0 && ahead.leaderEpoch() >= term || clearance.hasPassed() && ahead.leaderMark() == mark;
-        return decides ? Long.MAX_VALUE : ahead.decidedIndex();
+        return term != 0 && ahead.leaderEpoch() >= term ? Long.MAX_VALUE : ahead.decidedIndex();
+    }
+
+    /** O3: returns whether this replica has completed its replay, and follows a leader of its build. */
+    public boolean followsOwnBuild() {
+        return clearance.hasPassed() && outcomes.ahead().leaderMark() == barrierMark;
+    }
+
+    public void barrierApplied(LogEntry barrier) {
+        barrierIndex = barrier.index();
+        barrierEpoch = barrier.epoch();
+    }
+
+    /** O1: has a leader record what it has applied. Called after each batch. */
+    public void record() {
+        long term = servedTerm();
+        if (term != 0) {
+            outcomes.record(term);
+        }
+    }
+
+    /** Returns 0 unless this replica leads, has applied all that was committed before, and has a sound state. */
+    private long servedTerm() {
+        long term = replica.standing().leadsSinceEpoch();
+        return barrierEpoch < term || owner.hasEnded() ? 0 : term;
     }
 
     /**
@@ -133,7 +174,6 @@ public final class AnswerComparison {
      */
     public void afterCheck(long index, Runnable snapshot) {
         clearance.holdSnapshot(index, snapshot);
-        recorder.record();
         if (!clearance.releaseSnapshot(false)) {
             timer.unsettle();
         }
@@ -143,7 +183,7 @@ public final class AnswerComparison {
     public void applied() {
         clearance.releaseSnapshot(false);
         if (results.index() - reportedIndex >= MAX_UNREPORTED
-                || !clearance.hasPassed() && reportedIndex < recorder.barrierIndex()) {
+                || !clearance.hasPassed() && reportedIndex < barrierIndex) {
             exchange();
         }
     }
@@ -186,13 +226,8 @@ public final class AnswerComparison {
             timer.setHurried(true); // O5: it must hand over at once
         }
         if (timer.tick(nowNanos, appliedIndex, clearance.hasPassed())) {
-            replica.node().applier().run(this::exchangeAndRecord);
+            replica.node().applier().run(this::exchange);
         }
-    }
-
-    private void exchangeAndRecord() {
-        exchange();
-        recorder.record(); // not if it was dismissed, because its outcomes would then stop the replicas that are right
     }
 
     private void exchange() {
@@ -231,13 +266,13 @@ public final class AnswerComparison {
     }
 
     private @Nullable Judge judge() {
-        long term = recorder.servedTerm();
+        long term = servedTerm();
         if (term == 0) {
             judge = null;
-            recorder.leadsNoLonger();
+
         } else if (judge == null || judgedTerm != term) {
             unrecorded.beginsToJudge(outcomes.neverRecordedIndex());
-            Parties parties = new Parties(replica, results, report(), recorder.barrierIndex());
+            Parties parties = new Parties(replica, results, report(), barrierIndex);
             judge = new Judge(replica, results, parties, unrecorded, clearance.keepers());
             judgedTerm = term;
         }
@@ -289,11 +324,11 @@ public final class AnswerComparison {
         if (!ruling.dismissal().isEmpty()) {
             owner.dismiss(ruling.dismissal());
             return;
-        } else if (judge != null && mark != 0) {
-            recorder.noteBuilds(judge.parties());
+        } else if (judge != null && release.isOfApplication()) {
+            noteBuilds(judge.parties().followersOfSameRelease());
         }
         if (ruling.passes()) {
-            unrecorded.compared(judge != null ? recorder.barrierIndex() : ruling.confirmedIndex());
+            unrecorded.compared(judge != null ? barrierIndex : ruling.confirmedIndex());
         }
         timer.setHurried(!ruling.passes());
         if (!ruling.difference().isEmpty()) {
@@ -314,6 +349,14 @@ public final class AnswerComparison {
                         ? outcomes.checkedIndex() >= results.index()
                         : clearance.confirmedIndex() >= results.index() && reportedIndex == results.index())) {
             settle(standing);
+        }
+    }
+
+    /** O7: informs the protocol core which followers run the build of this leader. */
+    private void noteBuilds(Set<NodeId> same) {
+        if (!same.equals(sameBuild)) {
+            sameBuild = same;
+            replica.post(new Event.RecordsOutcomes(barrierMark, same));
         }
     }
 

@@ -6,18 +6,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a replica next sends a report or writes a record. It is <em>settled</em> while everything that it has
+ * Decides when a replica next sends a report. It is <em>settled</em> while everything that it has
  * applied is compared, so that its group may rest. The applier notes the progress, and the event loop ticks.
  */
 final class ExchangeTimer {
     private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** O1: with the delay of two ticks, a command is recorded within a quarter of a second. */
     private static final long MAX_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(240);
 
     private final ReplicaContext replica;
 
-    /** Time between two reports or records. It ends before an idle group rests. */
+    /** Time between two reports. It ends before an idle group rests. */
     private final long intervalNanos;
 
     private volatile boolean isHurried;

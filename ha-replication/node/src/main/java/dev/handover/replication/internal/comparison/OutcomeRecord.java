@@ -10,6 +10,8 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.BitSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The entry in which a leader records what it has accepted and rejected (O1). It is a command of a session that cannot
@@ -20,13 +22,22 @@ import java.util.BitSet;
  * sequence  the last index of the range
  * payload   format u8 = 1 | first i64 | answers i32 | node text | release text | declared text | accepted text
  *           | length u16 | rejections, as of BitSet.toByteArray
+ *           | count u16 | count x reason text
  * text      as DataOutput.writeUTF writes it
  * </pre>
  *
  * @param answers the sum of the digests of the answers
  * @param rejections a bit for each entry from {@code first} to {@code last}
+ * @param reasons the reason of each rejection, by index. Previews 11 and 12 wrote neither reasons nor their count
  */
-record OutcomeRecord(long first, long last, int answers, NodeId leader, MachineRelease release, BitSet rejections) {
+record OutcomeRecord(
+        long first,
+        long last,
+        int answers,
+        NodeId leader,
+        MachineRelease release,
+        BitSet rejections,
+        SortedMap<Long, String> reasons) {
     private static final int FORMAT = 1;
 
     /** Returns whether the leader has rejected this command of the range. */
@@ -46,16 +57,14 @@ record OutcomeRecord(long first, long last, int answers, NodeId leader, MachineR
             byte[] bits = rejections.toByteArray();
             out.writeShort(bits.length);
             out.write(bits);
+            out.writeShort(reasons.size());
+            for (String reason : reasons.values()) {
+                out.writeUTF(reason);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return new Proposal(term, LogEntry.Kind.COMMAND, LogEntry.OUTCOMES_SESSION, last, 0, bytes.toByteArray());
-    }
-
-    private static BitSet readBits(DataInputStream in) throws IOException {
-        byte[] bits = new byte[in.readUnsignedShort()];
-        in.readFully(bits);
-        return BitSet.valueOf(bits);
     }
 
     /** @throws IllegalStateException if this release cannot read the entry */
@@ -65,13 +74,20 @@ record OutcomeRecord(long first, long last, int answers, NodeId leader, MachineR
             if (in.readUnsignedByte() != FORMAT) {
                 throw new IOException("unknown format");
             }
-            return new OutcomeRecord(
-                    in.readLong(),
-                    entry.sequence(),
-                    in.readInt(),
-                    NodeId.of(in.readUTF()),
-                    MachineRelease.read(in),
-                    readBits(in));
+            long first = in.readLong();
+            int answers = in.readInt();
+            NodeId leader = NodeId.of(in.readUTF());
+            MachineRelease release = MachineRelease.read(in);
+            byte[] bits = new byte[in.readUnsignedShort()];
+            in.readFully(bits);
+            BitSet rejections = BitSet.valueOf(bits);
+            SortedMap<Long, String> reasons = new TreeMap<>();
+            int at = -1;
+            for (int left = in.available() == 0 ? 0 : in.readUnsignedShort(); left > 0; left--) {
+                at = rejections.nextSetBit(at + 1);
+                reasons.put(first + at, in.readUTF());
+            }
+            return new OutcomeRecord(first, entry.sequence(), answers, leader, release, rejections, reasons);
         } catch (IOException | IllegalArgumentException e) {
             throw new IllegalStateException(
                     "the entry at index " + entry.index() + " records outcomes in a format that this release does"

@@ -9,8 +9,12 @@ import dev.handover.replication.protocol.internal.LogEntry;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -20,6 +24,9 @@ import org.slf4j.Logger;
 public final class Outcomes {
     private static final Logger LOG = Loggers.of(Outcomes.class);
     private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    /** A record ends with the rejection whose reason exceeds this sum. */
+    private static final int REASON_CHARS = 8192;
 
     private final ReplicaContext replica;
     private final Results results;
@@ -32,6 +39,12 @@ public final class Outcomes {
 
     /** Each command up to here was checked against its record, or never gets one. */
     private long checkedIndex;
+
+    /** The last command that was applied before its record was known. */
+    private long decidedHereIndex;
+
+    /** The reasons of such commands that were rejected, until they are checked. */
+    private final SortedMap<Long, String> reasons = new TreeMap<>();
 
     private long lastCommandIndex;
     private long neverRecordedIndex;
@@ -70,6 +83,7 @@ public final class Outcomes {
         termMark = release.isOfApplication() ? mark : 0;
         checkedIndex = index;
         unansweredIndex = index;
+        reasons.clear();
         readAgain();
     }
 
@@ -78,10 +92,27 @@ public final class Outcomes {
         ahead.restart(results.index(), termMark);
     }
 
-    /** O3: returns whether the command is recorded as rejected, so that the state machine must not get it. */
-    public boolean isRejected(long index) {
+    /** O3: returns the reason if the command is recorded as rejected, so that the state machine must not get it. */
+    public @Nullable String recordedRejection(long index) {
         OutcomeRecord record = ahead.of(index);
-        return record != null && record.rejects(index);
+        return record == null || !record.rejects(index)
+                ? null
+                : record.reasons()
+                        .getOrDefault(
+                                index, "the command was rejected by an earlier leader, whose reason is not known here");
+    }
+
+    /** Notes that the state machine has rejected the present command. */
+    public void rejected(String reason) {
+        results.rejected();
+        if (termMark != 0) {
+            reasons.put(results.index(), reason);
+        }
+    }
+
+    /** O1: returns the index that must be checked before anything of the present state may be told. */
+    public long decidedHereIndex() {
+        return decidedHereIndex;
     }
 
     /**
@@ -103,7 +134,10 @@ public final class Outcomes {
         } else if (known != null && results.hasRejected(index)) {
             differs(known, index);
         }
-        lastCommandIndex = entry.isCommand() ? index : lastCommandIndex;
+        if (entry.isCommand()) {
+            lastCommandIndex = index;
+            decidedHereIndex = known == null ? index : decidedHereIndex;
+        }
         if (termMark == 0) {
             neverRecordedIndex = index;
             checkedIndex = index;
@@ -148,6 +182,7 @@ public final class Outcomes {
         int done = (int) (record.last() - checkedIndex);
         System.arraycopy(answers, done, answers, 0, (int) (results.index() - record.last()));
         checkedIndex = record.last();
+        reasons.headMap(checkedIndex + 1).clear();
     }
 
     private int sum(long first, long last) {
@@ -219,15 +254,33 @@ public final class Outcomes {
     void record(long term) {
         while (lastCommandIndex > Math.max(proposedIndex, checkedIndex)) {
             long first = Math.max(proposedIndex, checkedIndex) + 1;
-            long last = Math.min(lastCommandIndex, first + ComparisonMessage.MAX_ENTRIES - 1);
+            long last = endOfRecord(first);
             OutcomeRecord record = new OutcomeRecord(
-                    first, last, sum(first, last), replica.self().node(), release, results.rejections(first, last));
+                    first,
+                    last,
+                    sum(first, last),
+                    replica.self().node(),
+                    release,
+                    results.rejections(first, last),
+                    reasons.subMap(first, last + 1));
             replica.post(new Event.ProposeRecords(List.of(record.propose(term))));
             proposedIndex = last;
         }
     }
 
-    long checkedIndex() {
+    private long endOfRecord(long first) {
+        long last = Math.min(lastCommandIndex, first + ComparisonMessage.MAX_ENTRIES - 1);
+        int chars = 0;
+        for (Map.Entry<Long, String> reason : reasons.subMap(first, last + 1).entrySet()) {
+            chars += reason.getValue().length();
+            if (chars > REASON_CHARS) {
+                return reason.getKey();
+            }
+        }
+        return last;
+    }
+
+    public long checkedIndex() {
         return checkedIndex;
     }
 

@@ -103,11 +103,10 @@ final class Parties {
                         && (!connected.contains(party.node) || now() - party.reportedNanos > ABSENT_NANOS));
     }
 
-    /** Returns the followers that have, or do not have, the release of this leader. */
-    Set<NodeId> followers(boolean ofSameRelease) {
+    /** Returns the followers that have the release of this leader. */
+    Set<NodeId> followersOfSameRelease() {
         return byNode.values().stream()
-                .filter(party ->
-                        party != self && party.report.release().isSameAs(self.report.release()) == ofSameRelease)
+                .filter(party -> party != self && party.report.release().isSameAs(self.report.release()))
                 .map(party -> party.node)
                 .collect(Collectors.toUnmodifiableSet());
     }

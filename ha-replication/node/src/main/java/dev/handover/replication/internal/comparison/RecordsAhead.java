@@ -8,9 +8,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads committed entries before they are applied, and keeps the records among them (O3). On the applier thread. */
 public final class RecordsAhead {
+    /** Set in the mark of a leader that tells only recorded outcomes (O1). Previews 11 and 12 told them at once. */
+    static final long RECORDS_FIRST = 1L << 33;
+
     private final Deque<OutcomeRecord> records = new ArrayDeque<>();
     private long readIndex;
     private long decidedIndex;
+    private long exposedIndex;
 
     // The last barrier that was read.
     private long leaderMark;
@@ -21,6 +25,7 @@ public final class RecordsAhead {
         records.clear();
         readIndex = index;
         decidedIndex = index;
+        exposedIndex = index;
         leaderMark = mark;
         leaderEpoch = 0;
     }
@@ -42,6 +47,9 @@ public final class RecordsAhead {
                 decidedIndex = Math.max(decidedIndex, entry.sequence());
             }
             readIndex++;
+            if (entry.kind() == LogEntry.Kind.BARRIER || (leaderMark & RECORDS_FIRST) == 0) {
+                exposedIndex = readIndex;
+            }
             if (leaderMark == 0) { // this leader records nothing, and neither does a later one for it
                 decidedIndex = readIndex;
             }
@@ -57,9 +65,14 @@ public final class RecordsAhead {
         return decidedIndex;
     }
 
-    /** Gives up the wait for a record of what was read, because the log ends there. */
+    /** Gives up the wait for a record of what was read, because the log ends there or the record is overdue. */
     public void endReached() {
         decidedIndex = readIndex;
+    }
+
+    /** Returns the index up to which callers may know the outcome of a command that has no record in this log. */
+    public long exposedIndex() {
+        return exposedIndex;
     }
 
     long leaderMark() {

@@ -114,7 +114,7 @@ public final class Results {
     }
 
     /** Adds a rejection of the present command, without the reason, whose wording may differ between replicas. */
-    public void rejected() {
+    void rejected() {
         if (!hasRejected(index)) {
             digest.addRejection();
             rejections.set((int) (index - firstRemembered));

@@ -1,9 +1,9 @@
 package dev.handover.replication.internal.comparison;
 
 /**
- * The rule for stored commands that have no record of outcomes. On the applier thread.
+ * The rule for commands that have no record of outcomes. On the applier thread.
  *
- * <p>Needed for preview-10/stored-killed.zip: previews 1 to 10 wrote no records.
+ * <p>Also needed for preview-10/stored-killed.zip: previews 1 to 10 wrote no records.
  */
 final class UnrecordedCommands {
     /** The last command without a record, as this replica knew it when it began to judge. */

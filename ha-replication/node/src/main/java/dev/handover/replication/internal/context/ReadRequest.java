@@ -24,6 +24,13 @@ public final class ReadRequest<T> extends Task implements Applier.Question {
         void askByRound(ReadRequest<?> read);
     }
 
+    /** Holds the result of a read back while the state must not be told (O1). On the applier thread. */
+    public interface Gate {
+        boolean isClosed();
+
+        void hold(ReadRequest<?> read, Runnable answer);
+    }
+
     private static final VarHandle ROOM;
 
     static {
@@ -62,6 +69,12 @@ public final class ReadRequest<T> extends Task implements Applier.Question {
 
     /** Whether a thread waits for the future and then reads the state itself. Set before the read is posted. */
     public boolean hasWaiter;
+
+    /** Null if the result need not wait for a record. Belongs to the applier. */
+    public @Nullable Gate gate;
+
+    /** Whether the result shows nothing of the state, and so needs no gate. Set before the read is posted. */
+    public boolean isProbe;
 
     public ReadRequest(Owner owner, long deadlineNanos, boolean needsState, Supplier<T> reader) {
         this.owner = owner;
@@ -151,13 +164,25 @@ public final class ReadRequest<T> extends Task implements Applier.Question {
             return false;
         }
         reader = null;
+        if (gate == null || isProbe || !gate.isClosed()) {
+            complete(result, failure);
+        } else {
+            hold(gate, result, failure);
+        }
+        return true;
+    }
+
+    private void hold(Gate closed, @Nullable T result, @Nullable Throwable failure) {
+        closed.hold(this, () -> complete(result, failure));
+    }
+
+    private void complete(@Nullable T result, @Nullable Throwable failure) {
         leave(); // before the answer, so that the caller can submit the next read immediately
         if (failure == null) {
             future.complete(result);
         } else {
             future.completeExceptionally(failure);
         }
-        return true;
     }
 
     @Override

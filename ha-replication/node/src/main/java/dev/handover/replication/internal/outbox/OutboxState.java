@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The messages of an {@link Outbox}, which are replicated state. They are changed on the applier thread, and read from
- * any thread. What a command adds becomes visible when the command was applied.
+ * any thread. What a command adds is delivered when the outcome of the command is recorded (O1).
  */
 public final class OutboxState {
     /** What a message counts besides its payload. It is part of the replicated behaviour, so it must not change. */
@@ -39,6 +39,7 @@ public final class OutboxState {
     private final Deque<Message> messages = new ArrayDeque<>();
     private long bytes;
     private long lastId;
+    private long releasedId;
     private @Nullable String owner;
     private LongSupplier wallClockMillis;
 
@@ -154,6 +155,17 @@ public final class OutboxState {
         addedBytes = 0;
     }
 
+    public synchronized long lastId() {
+        return lastId;
+    }
+
+    /** Lets the messages up to this id be delivered. Returns whether that changes anything. */
+    public synchronized boolean release(long upTo) {
+        long before = releasedId;
+        releasedId = upTo;
+        return upTo != before;
+    }
+
     /** Removes the messages up to this id, because they were delivered. */
     public synchronized void delivered(long upTo) {
         Message first = messages.peek();
@@ -188,8 +200,9 @@ public final class OutboxState {
 
     // ---- any thread
 
+    /** Returns whether no message may be delivered. */
     synchronized boolean isEmpty() {
-        return messages.isEmpty();
+        return !has(releasedId);
     }
 
     /** Returns whether a message with this id or a lower one waits. */
@@ -198,7 +211,7 @@ public final class OutboxState {
         return first != null && first.id() <= id;
     }
 
-    /** Returns the oldest messages, at least one if there is any. */
+    /** Returns the oldest messages that may be delivered, at least one if there is any. */
     List<Message> oldest(int count, long maxBytes) {
         List<Message> oldest = new ArrayList<>();
         synchronized (this) {
@@ -207,7 +220,7 @@ public final class OutboxState {
             while (all.hasNext() && oldest.size() < count) {
                 Message next = all.next();
                 left -= sizeOf(next);
-                if (left < 0 && !oldest.isEmpty()) {
+                if (next.id() > releasedId || left < 0 && !oldest.isEmpty()) {
                     break;
                 }
                 oldest.add(next);

@@ -1,9 +1,11 @@
 package dev.handover.replication.internal.replica;
 
+import dev.handover.Configuration;
+import dev.handover.replication.internal.requests.Batching;
 import dev.handover.replication.internal.requests.CoreSteps;
+import dev.handover.replication.internal.settings.Guarantees;
 import dev.handover.replication.internal.site.ReplicaSite;
 import dev.handover.replication.internal.state.GroupApplier;
-import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.protocol.internal.Effect;
 import dev.handover.replication.protocol.internal.Event;
 import dev.handover.replication.protocol.internal.Proposed;
@@ -11,20 +13,15 @@ import dev.handover.replication.protocol.internal.ReplicaStatus;
 import dev.handover.replication.site.internal.SiteLink;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
  * The event loop's part in the records of outcomes: when a leader appends them, and where a replica finds them.
  *
- * <p>A record that has a commit of its own delays the next command by that commit. So if the last batch has followed
- * its record more quickly than a commit takes, the next record waits for the next batch, and both share one commit.
- * Otherwise, it is appended at once, because reads on another build wait for it.
+ * <p>A record is batched like a command, so under load it shares the commit of the next batch. No limit on commands
+ * holds it back, because its callers wait for it (O1).
  */
 final class RecordFlow implements Consumer<List<Proposed>> {
-    // A record waits for as long as the last commit took, within these limits.
-    private static final long MIN_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-    private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** The fetches of the protocol core have positive numbers. */
     private static final long READ_AHEAD = -1;
@@ -35,15 +32,13 @@ final class RecordFlow implements Consumer<List<Proposed>> {
     private final ReplicaStatus core;
     private final CoreSteps steps;
     private final GroupApplier applied;
-    private final NodeLoop loop;
+    private final Batching batching;
     private List<Proposed> waiting = List.of();
-    private long batchNanos;
 
-    /** A batch before this time would have waited for the commit of the last record. */
-    private long commitEndNanos;
+    /** The applied index at which this follower waits for a record, and since when. */
+    private long waitsAtIndex;
 
-    private long dueNanos;
-    private boolean expectsBatch;
+    private long waitsSinceNanos;
     private boolean isFetching;
     private Event.Obstacle obstacle = Event.Obstacle.NONE;
 
@@ -52,7 +47,7 @@ final class RecordFlow implements Consumer<List<Proposed>> {
         this.replica = replica;
         this.core = core;
         applied = replica.appliedState();
-        loop = replica.node().loop();
+        batching = replica.calls().requests().batching();
     }
 
     /** Returns whether the event must not reach the protocol core. */
@@ -63,7 +58,7 @@ final class RecordFlow implements Consumer<List<Proposed>> {
             return true;
         } else if (event instanceof Event.SnapshotReceived received) {
             applied.restores().add(() -> applied.loader().installIfWrong(received.position()));
-        } else if (event instanceof Event.ProposeRecords propose) { // they may wait for the next batch
+        } else if (event instanceof Event.ProposeRecords propose) {
             add(propose.records());
             return true;
         }
@@ -71,39 +66,32 @@ final class RecordFlow implements Consumer<List<Proposed>> {
     }
 
     private void add(List<? extends Proposed> records) {
-        loop.readClock();
-        long commitNanos = Math.min(loop.nowNanos() - batchNanos, MAX_WAIT_NANOS);
-        commitEndNanos = loop.nowNanos() + commitNanos;
+        replica.node().loop().readClock();
         if (waiting.isEmpty()) {
             waiting = new ArrayList<>();
-            dueNanos = loop.nowNanos() + Math.max(commitNanos, MIN_WAIT_NANOS);
+            batching.recordArrived(writesThrough());
         }
         waiting.addAll(records);
         replica.touch();
     }
 
+    private boolean writesThrough() {
+        Configuration known = replica.standing().configuration();
+        Guarantees guarantees = replica.guarantees();
+        return known != null
+                && guarantees.hasStoreLease()
+                && guarantees.syncs(known.inSync().size());
+    }
+
     /** Proposes a batch of commands, together with the records that wait. */
     @Override
     public void accept(List<Proposed> commands) {
-        batchNanos = loop.nowNanos();
-        expectsBatch = batchNanos - commitEndNanos < 0;
         steps.ask(new Event.Propose(commands, takeWaiting()));
     }
 
-    /**
-     * Proposes the records that should not wait any longer.
-     *
-     * @param gathers whether commands wait for a later batch
-     */
-    void proposeIfDue(boolean gathers) {
-        if (waiting.isEmpty()) {
-            return;
-        }
-        boolean mayWait =
-                applied.comparison().recorder().recordsEachBatch() && !core.isLeaving() && gate() == SiteLink.Gate.OPEN;
-        if (mayWait && (expectsBatch || gathers) && loop.nowNanos() - dueNanos < 0) {
-            loop.touchAt(replica.driver(), dueNanos);
-        } else {
+    /** Proposes the records that no commands have taken with them. */
+    void proposeAlone() {
+        if (!waiting.isEmpty()) {
             steps.ask(new Event.ProposeRecords(takeWaiting()));
         }
     }
@@ -115,15 +103,14 @@ final class RecordFlow implements Consumer<List<Proposed>> {
             waiting = List.of();
             long term = replica.standing().leadsSinceEpoch();
             records.removeIf(record -> record.tag() != term || gate() == SiteLink.Gate.SEALED);
+            batching.recordSent(core.lastIndex() + records.size(), replica.nowNanos());
         }
         return records;
     }
 
     /** Called after the effects of the core were executed. */
     void flushed(EffectExecutor effects) {
-        applied.comparison()
-                .recorder()
-                .hurry(core.lacksRecord() && (core.isLeaving() || gate() == SiteLink.Gate.DRAINING));
+
         long index = applied.held().awaitedIndex();
         Event.Obstacle now = applied.isKnownToDiffer()
                 ? Event.Obstacle.WRONG_STATE
@@ -132,10 +119,29 @@ final class RecordFlow implements Consumer<List<Proposed>> {
             obstacle = now;
             steps.step(now);
         }
+        watchOverdue();
         // O3: the core passes on no further entries while the applier is full, and the record may be among them.
         if (!isFetching && core.isApplierFull() && index >= core.firstIndex() && index <= core.commitIndex()) {
             isFetching = true;
             effects.execute(List.of(new Effect.Fetch(READ_AHEAD, index, core.commitIndex(), READ_BYTES)));
+        }
+    }
+
+    /** Returns whether no tick is needed to end a wait for a record. */
+    boolean isQuiet() {
+        return applied.held().awaitedIndex() == 0 && obstacle != Event.Obstacle.AWAITS_RECORD;
+    }
+
+    /** O3: a record is overdue if the leader has not even sent it. One that only lacks its commit is awaited. */
+    private void watchOverdue() {
+        long index = obstacle == Event.Obstacle.AWAITS_RECORD ? applied.appliedIndex() : -1;
+        long patienceNanos = replica.node().options().protocol().failureTimeoutNanos() / 2;
+        if (index != waitsAtIndex || index < 0) {
+            waitsAtIndex = index;
+            waitsSinceNanos = replica.nowNanos();
+        } else if (replica.nowNanos() - waitsSinceNanos > patienceNanos && core.lastIndex() == core.commitIndex()) {
+            waitsSinceNanos = replica.nowNanos();
+            applied.later(applied.held()::applyOverdue);
         }
     }
 

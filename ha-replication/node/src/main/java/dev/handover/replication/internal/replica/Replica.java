@@ -132,7 +132,7 @@ public final class Replica implements ReplicaContext, LogWrites.Owner, ReplicaSh
         storeClient = new ConfigurationStoreClient(this, new StoreFeedback(node, this), node.configurationStore());
         logWrites = new LogWrites(this, store);
         applied = new GroupApplier(this, new ApplierFeedback(this, steps), stateMachine);
-        steps.step(new Event.RecordsOutcomes(applied.comparison().mark(), Set.of()));
+        steps.step(new Event.RecordsOutcomes(applied.comparison().barrierMark(), Set.of()));
         snapshots = new SnapshotExchange(this, core, applied.restores());
         calls = new ReplicaCalls(node, this, core, steps, applied);
         refusals = new Refusals(this, storeClient);

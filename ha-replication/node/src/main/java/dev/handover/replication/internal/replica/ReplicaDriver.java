@@ -551,7 +551,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
     /** Returns whether no caller on this node waits for the event loop. */
     private boolean isQuiet() {
         return replica.site() == null // the link needs ticks
-                && applied.held().awaitedIndex() == 0
+                && records.isQuiet()
                 && calls.isEmpty()
                 && board.isEmpty()
                 && !stopping.isUnderWay();
@@ -575,9 +575,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
             board.check(nowNanos());
             do {
                 propose();
-                if (!shutdown.ended) {
-                    records.proposeIfDue(gathers);
-                }
+
                 steps.announceCommit();
                 if (steps.hasEffects()) {
                     if (stopping.hasTakenOver()) {
@@ -653,14 +651,16 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
             requests.refuseOverdue(nowNanos());
             node.loop().touchAt(this, nowNanos() + HELD_NANOS);
         }
-        gathers = isHeld
-                || core.role().leads() && (replica.logWrites().isInRound() || waitsForMore())
-                || core.asksToWait(); // R24: the leader slows down for a replica that catches up
+        boolean batches = core.role().leads() && (replica.logWrites().isInRound() || waitsForMore());
+        gathers = isHeld || batches || core.asksToWait(); // R24: the leader slows down for a replica that catches up
         if (!gathers && core.role() != Role.FAULTED) {
             // Commands that wait after a fault were never sent, and fail with that information.
             boolean drains = gate == SiteLink.Gate.DRAINING;
             requests.propose(
                     nowNanos(), core.role().leads(), drains, intake == Intake.CLOSED, roomBytes, room, records);
+        }
+        if (!batches) {
+            records.proposeAlone();
         }
         askForReads();
     }

@@ -8,11 +8,19 @@ package dev.handover.replication.internal.requests;
  * <p>Without syncs, a batch costs only its messages. A few callers then never wait, and none is waited for. If the
  * members are far apart, no command waits: a batch is what has arrived while the event loop was at work.
  *
+ * <p>A record of outcomes (O1) counts as one more caller, which returns right after the commit of its commands. Their
+ * callers return only after the commit of the record, so the record never waits for them. The database takes one
+ * batch at a time, and what just misses a batch waits for a whole commit. A write would pay that twice, so with records
+ * and write-through, a batch begins only after the previous commit, however many commands wait.
+ *
  * <p>Belongs to the event loop.
  */
 public final class Batching {
     /** The longest wait for a commit, and for returning callers. */
     static final long LONGEST_NANOS = 2_000_000;
+
+    /** The longest wait for a commit of the database. */
+    private static final long LONGEST_TURN_NANOS = 250_000_000;
 
     /** A batch of this many commands or bytes does not wait. */
     static final int ENOUGH_COMMANDS = 32;
@@ -41,6 +49,13 @@ public final class Batching {
 
     private long lastIndex;
     private long proposedNanos;
+    private boolean isRecordUnderWay;
+
+    /** Whether this leader records outcomes, and how many callers of the last commit wait for that. */
+    private boolean records;
+
+    private int unrecorded;
+    private boolean takesTurns;
 
     /** Average time from a proposal to its commit. */
     private long commitNanos;
@@ -49,6 +64,7 @@ public final class Batching {
     private int expected;
 
     private long untilNanos;
+    private boolean expectsCallers;
     private boolean hasWaited;
     private int credit = MAX_CREDIT;
     private int commits;
@@ -59,6 +75,20 @@ public final class Batching {
         waitingBytes += bytes;
     }
 
+    /** @param writesThrough whether commits wait for the database */
+    public void recordArrived(boolean writesThrough) {
+        records = true;
+        takesTurns = writesThrough;
+        waiting++;
+    }
+
+    /** Notes that the record that has arrived is appended at this index, alone or before commands. */
+    public void recordSent(long index, long nowNanos) {
+        isRecordUnderWay = true;
+        waiting = Math.max(0, waiting - 1);
+        appended(0, index, nowNanos);
+    }
+
     /**
      * Returns whether the commands that have arrived should wait. If so, ask again after the next event.
      *
@@ -66,14 +96,16 @@ public final class Batching {
      */
     public boolean waits(long nowNanos, long commitIndex, boolean syncs) {
         distance.committed(commitIndex, nowNanos, syncs);
-        if (underWay > 0 && commitIndex >= lastIndex) {
+        if (isUnderWay() && commitIndex >= lastIndex) {
             committed(nowNanos);
         }
         if (waiting == 0) {
             return false;
         }
-        boolean enough = waiting >= ENOUGH_COMMANDS || waitingBytes >= ENOUGH_BYTES;
-        if (underWay > 0) {
+        boolean enough = !takesTurns && waiting >= ENOUGH_COMMANDS || waitingBytes >= ENOUGH_BYTES;
+        if (isUnderWay() && takesTurns) {
+            return !enough && nowNanos - proposedNanos < LONGEST_TURN_NANOS;
+        } else if (isUnderWay()) {
             return !enough
                     && !isFar()
                     && (syncs || lastIndex - commitIndex >= FEW_COMMANDS)
@@ -84,7 +116,7 @@ public final class Batching {
             hasWaited = true;
             return true;
         }
-        if (hasWaited) {
+        if (hasWaited && expectsCallers) {
             credit = complete ? Math.min(MAX_CREDIT, credit + 1) : Math.max(0, credit - PENALTY);
         }
         hasWaited = false;
@@ -92,9 +124,18 @@ public final class Batching {
         return false;
     }
 
+    private boolean isUnderWay() {
+        return underWay > 0 || isRecordUnderWay;
+    }
+
     private void committed(long nowNanos) {
+        int record = records ? Math.min(1, underWay) : 0;
+        int answered = !records ? underWay : isRecordUnderWay ? unrecorded : 0;
+        unrecorded = underWay;
+        isRecordUnderWay = false;
         commitNanos += (Math.min(nowNanos - proposedNanos, LONGEST_NANOS) - commitNanos) / 8;
-        expected = credit > 0 || ++commits % TRIAL_EVERY == 0 ? underWay + waiting : 0;
+        expectsCallers = answered > 0 && (credit > 0 || ++commits % TRIAL_EVERY == 0);
+        expected = waiting + record + (expectsCallers ? answered : 0);
         untilNanos = nowNanos + commitNanos;
         underWay = 0;
     }
@@ -121,7 +162,7 @@ public final class Batching {
 
     /** Notes that this leader has appended commands, up to this index. */
     void appended(int commands, long index, long nowNanos) {
-        underWay = Math.min(ENOUGH_COMMANDS, underWay + commands);
+        underWay = Math.min(takesTurns ? Short.MAX_VALUE : ENOUGH_COMMANDS, underWay + commands);
         lastIndex = index;
         distance.appended(index, nowNanos);
         proposedNanos = nowNanos;

@@ -25,7 +25,9 @@ import dev.handover.replication.protocol.internal.Proposal;
 import dev.handover.replication.protocol.internal.Proposed;
 import dev.handover.replication.protocol.internal.Sessions;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +74,9 @@ public final class Commands {
     private final Forwarding forwarding = new Forwarding();
     /** Commands that were sent to another node, by the tags under which it answers. */
     private final LongMap<Submission> forwarded = new LongMap<>();
+
+    /** Answers of a leader that does not wait for its records, until this replica has applied their commands (O1). */
+    private final Deque<Message.Reply> early = new ArrayDeque<>();
 
     private final SentCommands sent = new SentCommands();
     private final CommandChecks checks;
@@ -231,6 +236,12 @@ public final class Commands {
                 s.session.rescanCommands();
             }
         }
+        early.removeIf(reply -> !isUnderWay(reply)); // another leader may decide otherwise
+    }
+
+    private boolean isUnderWay(Message.Reply reply) {
+        Submission submission = forwarded.get(OversizedReply.tagOf(reply));
+        return submission != null && submission.sent;
     }
 
     /**
@@ -455,24 +466,22 @@ public final class Commands {
         }
     }
 
-    /** Handles an answer from the node to which the command was sent. */
-    void reply(NodeId from, Message.Reply reply) {
+    /**
+     * Handles an answer from the node to which the command was sent.
+     *
+     * @param isEarly whether that node may have answered before the outcome was recorded
+     */
+    void reply(NodeId from, Message.Reply reply, boolean isEarly) {
         Submission submission = forwarded.get(OversizedReply.tagOf(reply));
         if (submission == null) {
             return; // answered or timed out before
         }
         switch (reply.status()) {
             case APPLIED -> {
-                submission.session.acknowledged(reply.index()); // before the caller gets the answer
-                if (submission.opens) {
-                    opened(submission, idOf(reply.result()));
-                } else {
-                    answered(submission);
-                    HandoverException failure = OversizedReply.is(reply)
-                            ? OversizedReply.exception(replica.label(), reply)
-                            : MarkedAnswer.rejection(reply.result());
-                    owner.completions()
-                            .end(submission, failure == null ? MarkedAnswer.answer(reply.result()) : null, failure);
+                if (submission.opens || !isEarly && early.isEmpty()) {
+                    applied(submission, reply);
+                } else if (submission.sent && from.equals(submission.sentTo)) {
+                    early.add(reply);
                 }
             }
             case SESSION_EXPIRED -> expired(submission);
@@ -490,6 +499,30 @@ public final class Commands {
                 }
             }
         }
+    }
+
+    /** Gives the early answers up to this index. A follower has applied only what is recorded. */
+    void appliedUpTo(long index) {
+        while (!early.isEmpty() && early.element().index() <= index) {
+            Message.Reply reply = early.remove();
+            Submission submission = forwarded.get(OversizedReply.tagOf(reply));
+            if (submission != null) {
+                applied(submission, reply);
+            }
+        }
+    }
+
+    private void applied(Submission submission, Message.Reply reply) {
+        submission.session.acknowledged(reply.index()); // before the caller gets the answer
+        if (submission.opens) {
+            opened(submission, idOf(reply.result()));
+            return;
+        }
+        answered(submission);
+        HandoverException failure = OversizedReply.is(reply)
+                ? OversizedReply.exception(replica.label(), reply)
+                : MarkedAnswer.rejection(reply.result());
+        owner.completions().end(submission, failure == null ? MarkedAnswer.answer(reply.result()) : null, failure);
     }
 
     private static long idOf(byte[] result) {

@@ -99,6 +99,7 @@ public final class Reads implements ReadRequest.Owner {
         long latestNanos = replica.nowNanos() + options.timeouts().command().toNanos();
         long untilNanos = deadlineNanos - latestNanos < 0 ? deadlineNanos : latestNanos;
         ReadRequest<Boolean> question = new ReadRequest<>(this, untilNanos, needsState, () -> true);
+        question.isProbe = true;
         add(question);
         return question;
     }
@@ -324,7 +325,9 @@ public final class Reads implements ReadRequest.Owner {
     private HandoverException late(ReadRequest<?> read) {
         return read.confirmed
                 ? new OverloadedException(replica.label() + " this replica did not apply fast enough to answer within "
-                        + options.timeouts().command() + "; ask another node, or try again (" + replica.situation()
+                        + options.timeouts().command()
+                        + ", or its last outcomes could not be recorded; ask another node, or try again ("
+                        + replica.situation()
                         + ")")
                 : replica.notLeader(" no leader confirmed the read within "
                         + options.timeouts().command() + "; try again, or read LOCAL");

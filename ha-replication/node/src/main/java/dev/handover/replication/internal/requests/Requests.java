@@ -91,8 +91,9 @@ public final class Requests {
         } else if (message instanceof Message.Replies replies && AnswerComparison.isIn(replies)) {
             applied.comparison().received(from, replies);
         } else if (message instanceof Message.Replies replies && !ended) {
+            boolean isEarly = applied.comparison().answersEarly(from);
             for (Message.Reply reply : replies.replies()) {
-                commands.reply(from, reply);
+                commands.reply(from, reply, isEarly);
             }
         }
     }
@@ -237,8 +238,9 @@ public final class Requests {
         return commands.isEmpty() && reads.isEmpty();
     }
 
-    /** Sends the answers for which other nodes wait. */
+    /** Passes on the answers that need not wait any longer. */
     public void flush() {
+        commands.appliedUpTo(applied.appliedIndex());
         pendingAnswers.flush();
     }
 

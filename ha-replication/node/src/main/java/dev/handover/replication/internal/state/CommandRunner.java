@@ -23,8 +23,6 @@ import org.slf4j.Logger;
 /** Passes one command at a time to the state machine, and returns its answer. On the applier thread. */
 final class CommandRunner implements Function<LogEntry, byte[]> {
     private static final Logger LOG = Loggers.of(CommandRunner.class);
-    private static final byte[] LEFT_OUT = MarkedAnswer.of(new CommandRejectedException(
-            "the command was rejected by an earlier leader, whose reason is not known here"));
 
     private final ReplicaContext replica;
     private final StateMachine stateMachine;
@@ -54,9 +52,10 @@ final class CommandRunner implements Function<LogEntry, byte[]> {
     @Override
     public byte[] apply(LogEntry entry) {
         // O3: its session keeps this answer, so a repetition is not applied
-        if (comparison.outcomes().isRejected(entry.index())) {
+        String recorded = comparison.outcomes().recordedRejection(entry.index());
+        if (recorded != null) {
             observe(entry, null);
-            return LEFT_OUT;
+            return MarkedAnswer.of(new CommandRejectedException(recorded));
         }
         outbox.applies(entry);
         byte[] result;
@@ -75,7 +74,7 @@ final class CommandRunner implements Function<LogEntry, byte[]> {
                 }
                 warnOfUnchecked(entry);
             }
-            comparison.results().rejected();
+            comparison.outcomes().rejected(MarkedAnswer.reasonOf(rejection));
             if (comparison.mark() != 0) {
                 comparison.results().checkUnchanged();
             }

@@ -57,6 +57,8 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
 
     /** The callers on this node that a batch has answered. Those in the first list already have their results. */
     public record Answers(List<Submission> given, List<Ended> others) {
+        static final Answers NONE = new Answers(List.of(), List.of());
+
         public boolean isEmpty() {
             return given.isEmpty() && others.isEmpty();
         }
@@ -89,6 +91,10 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
         }
     }
 
+    /** What a batch up to this index tells callers on this node, those on others, and the outbox's sender. */
+    private record Told(
+            Answers answers, List<byte[]> results, Map<NodeId, List<Reply>> replies, long index, long lastMessageId) {}
+
     /** While many entries are applied in a row, the progress is checked after this number of entries plus one. */
     private static final int SAY_MASK = 15;
 
@@ -105,6 +111,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
     private final AnswerComparison comparison;
     private final Outcomes outcomes;
     private final HeldEntries held;
+    private final HeldAnswers heldAnswers;
     private final GroupOutbox outbox;
     private final RoleCallbacks roles;
     private final String release;
@@ -115,6 +122,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
     private final EntrySkipper skipper;
 
     private final WaitingReads reads = new WaitingReads();
+    private final WaitingReads readsAfter = new WaitingReads();
     private volatile ApplierState state = ApplierState.APPLYING;
     /** The entry on which the state machine threw an exception. */
     private volatile @Nullable SnapshotPosition failedOn;
@@ -137,6 +145,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
         comparison = new AnswerComparison(replica, stateMachine, ofApplication, this);
         outcomes = comparison.outcomes();
         held = new HeldEntries(this, comparison);
+        heldAnswers = new HeldAnswers(outcomes);
         loader = new StateLoader(replica, this, new SnapshotRestorer(replica, stateMachine, outbox, outcomes.ahead()));
         commands = new CommandRunner(replica, stateMachine, outbox, comparison);
         skipper = new EntrySkipper(replica);
@@ -227,7 +236,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
     }
 
     void reportRestored() {
-        owner.applied(appliedIndex, 0, new Answers(List.of(), List.of()));
+        owner.applied(appliedIndex, 0, Answers.NONE);
     }
 
     /** Continues from a snapshot that the state machine has restored. */
@@ -235,6 +244,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
         // O4: a state that was wrong shows that this replica cannot replay what the snapshot replaces.
         OptionalLong needed =
                 state.isWrong() ? OptionalLong.empty() : SessionsCodec.neededIndexOf(restored, comparison.mark());
+        heldAnswers.drop(() -> replica.notLeader(" the leadership was lost during the read; try again"));
         sessions = restored;
         comparison.results().restored(at.index());
         outcomes.restored(at.index(), SessionsCodec.markOf(restored));
@@ -353,7 +363,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
             if (entry.kind() == LogEntry.Kind.BARRIER) {
                 record(entry);
                 roles.barrierApplied(entry.epoch());
-                comparison.recorder().barrierApplied(entry);
+                comparison.barrierApplied(entry);
             }
             Origin origin = waiting == null ? null : waiting[i];
             if (origin instanceof Submission submission) {
@@ -375,13 +385,19 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
         endBatch(answers, results, replies, bytes);
     }
 
-    /** Shows the new state to readers, and answers all callers. */
+    /** Shows the new state to readers, and answers the callers whose outcomes are recorded (O1). */
     private void endBatch(Answers answers, List<byte[]> results, Map<NodeId, List<Reply>> replies, long bytes) {
         boolean isWhole = !hasFailed();
         setReadable(isWhole);
-        comparison.recorder().decided();
-        BatchAnswers.send(replica, replies);
-        give(answers, results, bytes, isWhole);
+        comparison.record();
+        heldAnswers.release();
+        Told told = new Told(answers, results, replies, appliedIndex, outbox.lastId());
+        if (!heldAnswers.isClosed()) {
+            give(told, bytes);
+        } else if (isWhole) {
+            heldAnswers.hold(() -> give(told, 0));
+            owner.applied(appliedIndex, bytes, Answers.NONE);
+        }
         roles.callOnLeaderIfDue();
         answerReads();
         if (isWhole) {
@@ -415,12 +431,16 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
      * Callbacks may take long, so the event loop is notified first if a session was opened. Otherwise, it is notified
      * last, together with the commands that callbacks submit.
      */
-    private void give(Answers answers, List<byte[]> results, long bytes, boolean isWhole) {
+    private void give(Told told, long bytes) {
+        BatchAnswers.send(replica, told.replies);
+        outbox.release(told.lastMessageId);
+        Answers answers = told.answers;
+        boolean isWhole = !hasFailed();
         boolean notifyFirst = !answers.others.isEmpty();
         if (isWhole && notifyFirst) {
             owner.applied(appliedIndex, bytes, answers);
         }
-        replica.node().applier().give(answers.given, results, appliedIndex);
+        replica.node().applier().give(answers.given, told.results, told.index);
         if (isWhole && !notifyFirst) {
             owner.applied(appliedIndex, bytes, answers);
         }
@@ -481,18 +501,42 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
                 e);
     }
 
-    /** Answers the read as soon as everything up to the index is applied. */
+    /** Answers a confirmed read as soon as the state is current up to its index. A local read has the index 0. */
     public void read(long index, ReadRequest<?> read) {
+        read.gate = index == 0 ? null : heldAnswers;
+        answerOrKeep(index, currentIndex(), read, reads);
+    }
+
+    /** Answers the read as soon as everything up to the index is applied. */
+    void readAfter(long index, ReadRequest<?> read) {
+        read.gate = heldAnswers;
+        answerOrKeep(index, appliedIndex, read, readsAfter);
+    }
+
+    private void answerOrKeep(long index, long reachedIndex, ReadRequest<?> read, WaitingReads waiting) {
         ApplierState now = state;
         if (now.stopReason() != null) {
             read.fail(now.stopReason());
-        } else if (index <= appliedIndex
+        } else if (index <= reachedIndex
                 && !now.hasFailed()
                 && (index == 0 || comparison.clearance().hasPassed())) {
             read.answer();
         } else {
-            reads.add(index, read);
+            waiting.add(index, read);
         }
+    }
+
+    /**
+     * Returns the index up to which the state has every outcome that a caller may know. It includes the commands that
+     * wait for their record, so a follower's reads do not (O3).
+     */
+    long currentIndex() {
+        boolean lacksNothingTold = outcomes.ahead().exposedIndex() <= appliedIndex;
+        return lacksNothingTold ? Math.max(appliedIndex, held.awaitedIndex() - 1) : appliedIndex;
+    }
+
+    ReadRequest.Gate readGate() {
+        return heldAnswers;
     }
 
     /** Returns whether code of the application may run when more entries are applied. */
@@ -503,7 +547,8 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
     @Override
     public void answerReads() {
         if (!hasFailed() && comparison.clearance().hasPassed()) {
-            reads.answerUpTo(appliedIndex);
+            reads.answerUpTo(currentIndex());
+            readsAfter.answerUpTo(appliedIndex);
         }
         localReads.applied();
     }
@@ -516,7 +561,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
 
     /** Removes waiting reads that were answered otherwise. */
     void forgetAnswered() {
-        reads.forgetAnswered();
+        readsAfter.forgetAnswered();
     }
 
     /** Stops applying and answering. */
@@ -528,6 +573,8 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
         snapshots.stop();
         comparison.clearance().releaseSnapshot(true);
         reads.fail(reason);
+        readsAfter.fail(reason);
+        heldAnswers.drop(() -> reason);
         localReads.stop(reason);
     }
 }

@@ -57,12 +57,21 @@ public final class GroupOutbox {
         if (outbox == null) {
             return;
         }
-        boolean any = !state.added().isEmpty();
+
         for (Message message : state.added()) {
             results.added(message);
         }
         state.keep();
-        if (any) {
+    }
+
+    /** Returns the id of the newest message, for {@link #release}. */
+    long lastId() {
+        return outbox == null ? 0 : state.lastId();
+    }
+
+    /** O1: lets the messages up to this id be delivered, because the outcomes of their commands are recorded. */
+    void release(long upTo) {
+        if (outbox != null && state.release(upTo)) {
             outbox.internals().onMessagesChanged();
         }
     }

@@ -20,6 +20,8 @@ public final class HeldEntries {
 
         boolean hasEnded();
 
+        void answerReads();
+
         /** Applies the entries from one position of the list up to another one, which is not included. */
         void apply(List<LogEntry> entries, @Nullable Origin @Nullable [] waiting, int from, int to);
     }
@@ -60,6 +62,16 @@ public final class HeldEntries {
         release();
     }
 
+    /**
+     * Applies commands whose record is overdue, if the leader has the same build. A command that is slow everywhere
+     * would otherwise let this replica look ready, and the leader would hand over in vain (R7).
+     */
+    public void applyOverdue() {
+        if (comparison.followsOwnBuild()) {
+            applyEnd();
+        }
+    }
+
     /** Applies the entries that need not wait any longer. */
     void release() {
         awaitedIndex = 0;
@@ -80,6 +92,7 @@ public final class HeldEntries {
                 return; // a snapshot may let the replica continue with the rest
             } else if (to < entries.size()) {
                 awaitedIndex = ahead.readIndex() + 1;
+                owner.answerReads();
                 return;
             }
             batches.remove();

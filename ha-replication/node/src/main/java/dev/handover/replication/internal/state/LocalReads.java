@@ -60,7 +60,7 @@ public final class LocalReads {
 
     /** Notes that everything that was acknowledged before this time is in the log up to the index. */
     public void proved(long index, long atNanos) {
-        if (index <= state.appliedIndex()) {
+        if (index <= state.currentIndex()) {
             take(atNanos);
             return;
         }
@@ -84,7 +84,7 @@ public final class LocalReads {
 
     /** Called after more entries were applied. */
     void applied() {
-        while (!ahead.isEmpty() && ahead.getFirst().index <= state.appliedIndex()) {
+        while (!ahead.isEmpty() && ahead.getFirst().index <= state.currentIndex()) {
             take(ahead.removeFirst().atNanos);
         }
         if (!bounded.isEmpty()) {
@@ -99,6 +99,7 @@ public final class LocalReads {
             read.fail(stopped);
             return;
         }
+        read.gate = state.readGate();
         long age = maxAge.toNanos();
         Bounded wanted = new Bounded(
                 read, age, earlier(read.deadlineNanos, replica.environment().nanoTime() + age));
@@ -121,10 +122,21 @@ public final class LocalReads {
     }
 
     private boolean answered(Bounded wanted) {
-        return !state.hasFailed()
+        boolean hasRun = !state.hasFailed()
                 && state.comparison().clearance().hasPassed()
                 && isYoungerThan(wanted.maxAgeNanos)
                 && wanted.read.answerIf(() -> isYoungerThan(wanted.maxAgeNanos)); // the read may take long
+        if (hasRun && !wanted.read.isOver()) {
+            awaitDeadline(wanted.read); // its result waits for a record
+        }
+        return hasRun;
+    }
+
+    private void awaitDeadline(ReadRequest<?> read) {
+        afterIndex.add(read);
+        anybodyWaits = true;
+        replica.node().applier().keepWaiting(read);
+        owner.watchTime();
     }
 
     private void answerBoundedReads() {
@@ -151,14 +163,11 @@ public final class LocalReads {
 
     /** Answers the read when everything up to the index is applied, or refuses it after its deadline. */
     public void readAfter(long index, ReadRequest<?> read) {
-        state.read(index, read);
+        state.readAfter(index, read);
         if (!read.future.isDone()) {
-            afterIndex.add(read);
-            anybodyWaits = true;
-            replica.node().applier().keepWaiting(read);
+            awaitDeadline(read);
             // The leader's request to its followers includes the commit index, and arrives before the next heartbeat.
             ask();
-            owner.watchTime();
         }
     }
 
@@ -198,8 +207,7 @@ public final class LocalReads {
                 }
                 late = true;
                 read.fail(new StaleReadException(replica.label() + " has applied the log up to " + state.appliedIndex()
-                        + " within the command time-out, which is less than the session has seen; ask another node, or"
-                        + " try again ("
+                        + " within the command time-out, which is less than the session has seen, or its last outcomes could not be recorded; ask another node, or try again ("
                         + replica.situation() + ")"));
             }
             afterIndex.removeFirst();

@@ -25,7 +25,7 @@ import java.util.TreeMap;
  * the index as sequence and the epoch as an i64 in the bytes. Releases that do not know skipped entries keep this
  * session unchanged.
  *
- * <p>Session 2^63 - 3 has, as "answered below", the mark of the last barrier if that is not 0. It has expired, so every
+ * <p>Session 2^63 - 3 has, as "answered below", the mark of the last barrier. It has expired, so every
  * release drops it with the next entry, and never writes an outdated one. Its only result has the mark of the build
  * that wrote the snapshot as its sequence, and the index from which that build can replay the log as an i64 (O8).
  */
@@ -37,7 +37,7 @@ public final class SessionsCodec {
 
     static List<Sessions.Kept> withMarks(List<Sessions.Kept> sessions, long mark, long buildMark, long neededIndex) {
         sessions.removeIf(session -> session.id() == MARK_SESSION);
-        if (mark != 0) {
+        if (buildMark != 0) {
             byte[] index = ByteBuffer.allocate(Long.BYTES).putLong(neededIndex).array();
             sessions.add(
                     new Sessions.Kept(MARK_SESSION, 1, Long.MIN_VALUE, mark, new TreeMap<>(Map.of(buildMark, index))));

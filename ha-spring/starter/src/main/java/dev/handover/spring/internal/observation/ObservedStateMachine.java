@@ -100,6 +100,11 @@ public final class ObservedStateMachine implements StateMachine {
     }
 
     @Override
+    public boolean recordsOutcomes() {
+        return machine.recordsOutcomes();
+    }
+
+    @Override
     public byte[] query(byte[] query) {
         return machine.query(query);
     }

@@ -1,0 +1,176 @@
+package dev.handover.simulation;
+
+import static dev.handover.simulation.Bank.LARGE;
+import static dev.handover.simulation.Bank.SMALL;
+import static dev.handover.simulation.Bank.Trait.LIMIT;
+import static dev.handover.simulation.Bank.Trait.NO_RECORDS;
+import static dev.handover.simulation.Bank.Trait.OUTBOX;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.handover.CommandRejectedException;
+import dev.handover.Tier;
+import dev.handover.replication.Consistency;
+import dev.handover.replication.LogPosition;
+import dev.handover.simulation.Bank.Pod;
+import dev.handover.simulation.Bank.Trait;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** No caller, read or outbox learns an outcome before its record is committed (O1). */
+@Tag(Tier.SLOW)
+class RecordedAnswersTest {
+    private final Bank bank = new Bank(1, Store.DISPOSABLE);
+
+    @AfterEach
+    void end() {
+        bank.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "2"})
+    void shouldTellNothingBeforeTheRecordIsCommitted(String versionOfFollower) {
+        Pod leader = bank.start("a", "1", OUTBOX).ready();
+        Pod follower = bank.start("b", versionOfFollower, OUTBOX).ready();
+        List<Byte> delivered = new ArrayList<>();
+        leader.account.outbox.deliver(messages -> messages.forEach(message -> delivered.add(message.payload()[0])));
+        follower.book(SMALL);
+        bank.await(
+                "the first message is delivered",
+                () -> leader.account.outbox.backlog().messages() == 0);
+
+        CompletableFuture<byte[]> answer = applyWithoutRecord(follower, LARGE);
+        List<CompletableFuture<Long>> reads = waitingReads(leader);
+        bank.simulator.sleep(ofMillis(800));
+
+        assertThat(answer).isNotDone();
+        assertThat(reads).noneMatch(CompletableFuture::isDone);
+        assertThat(delivered).containsExactly((byte) SMALL);
+        assertThat(bank.ended(leader.log.read(Consistency.LOCAL, () -> leader.account.total)))
+                .isCompletedWithValue((long) SMALL + LARGE);
+        assertThat(follower.total())
+                .as("a read on the follower, which need not wait")
+                .isEqualTo(SMALL);
+        assertThat(answer).isNotDone();
+
+        bank.database.thaw();
+        assertThat(bank.ended(answer)).isCompleted();
+        reads.forEach(read -> assertThat(bank.ended(read)).isCompletedWithValue((long) SMALL + LARGE));
+        bank.await("the message is delivered", () -> delivered.contains((byte) LARGE));
+    }
+
+    @Test
+    void shouldEndAllWaitsIfNoRecordIsCommitted() {
+        Pod leader = bank.start("a", "1").ready();
+        bank.start("b", "1").ready();
+        leader.book(SMALL);
+
+        List<CompletableFuture<?>> calls = new ArrayList<>(List.of(applyWithoutRecord(leader, LARGE)));
+        calls.addAll(waitingReads(leader));
+        bank.simulator.sleep(ofSeconds(6));
+
+        assertThat(calls).allMatch(CompletableFuture::isCompletedExceptionally);
+    }
+
+    /** Both copies of the command are committed together, so the second one finds the answer in its session. */
+    @Test
+    void shouldNotAnswerARepeatedCommandBeforeTheRecord() {
+        Pod leader = bank.start("a", "1").ready();
+        Pod follower = bank.start("b", "1").ready();
+        follower.book(SMALL);
+        long lastIndex = leader.log.status().lastIndex();
+        leader.account.blocksNanos = ofMillis(200).toNanos();
+
+        bank.decisions = (id, isAccepted) -> bank.database.freeze();
+        CompletableFuture<byte[]> answer = follower.log.submit(new byte[] {LARGE, 0, 0, 0, 0});
+        bank.simulator.sleep(ofMillis(20));
+        bank.network.resetConnections("a", "b");
+        bank.simulator.sleep(ofMillis(800));
+
+        assertThat(leader.log.status().appliedIndex()).as("both copies").isEqualTo(lastIndex + 2);
+        assertThat(answer).isNotDone();
+        bank.decisions = (id, isAccepted) -> {};
+        bank.database.thaw();
+        assertThat(bank.ended(answer)).isCompleted();
+        assertThat(follower.total()).isEqualTo(SMALL + LARGE);
+    }
+
+    /** The follower has the record, and never passes the command to its state machine. */
+    @Test
+    void shouldGiveTheReasonOfARejectionAfterAFailover() {
+        Pod leader = bank.start("a", "1", LIMIT).ready();
+        Pod follower = bank.start("b", "2").ready();
+        follower.book(SMALL);
+
+        CompletableFuture<byte[]> answer = applyWithoutRecord(follower, LARGE);
+        bank.simulator.sleep(ofMillis(20));
+        leader.process.kill();
+        bank.database.thaw();
+
+        assertThatThrownBy(bank.ended(answer)::join)
+                .cause()
+                .isInstanceOf(CommandRejectedException.class)
+                .hasMessage("not " + LARGE);
+        follower.hasEverything();
+    }
+
+    @Test
+    void shouldRecordMoreReasonsThanOneRecordHolds() {
+        Pod leader = bank.start("a", "1", LIMIT).ready();
+        Pod follower = bank.start("b", "2").ready();
+        leader.book(SMALL);
+        for (int left = 3000; left > 0; left--) {
+            CompletableFuture<byte[]> unused = leader.log.submit(new byte[] {LARGE});
+        }
+        leader.book(SMALL);
+
+        follower.hasEverything();
+    }
+
+    @Test
+    void shouldSwitchRecordsOffAndOnInRollingRestarts() {
+        List<Pod> pods = new ArrayList<>(
+                List.of(bank.start("a", "1").ready(), bank.start("b", "1").ready()));
+        for (Trait[] traits : List.of(new Trait[] {NO_RECORDS}, new Trait[0])) {
+            for (int i = 0; i < pods.size(); i++) {
+                pods.get(i).snapshot();
+                pods.set(i, pods.get(i).restart("1", traits).ready());
+                pods.forEach(pod -> pod.trickle(1));
+                pods.forEach(Pod::hasEverything);
+            }
+            long lastIndex = pods.get(0).log.status().lastIndex();
+            pods.get(0).book(SMALL);
+            pods.get(0).hasEverything();
+            assertThat(pods.get(0).log.status().lastIndex() - lastIndex).isEqualTo(traits.length == 0 ? 2 : 1);
+        }
+        assertThat(bank.hasFoundADifference()).isFalse();
+    }
+
+    /** Returns when the leader has applied the command. The database then answers nothing until it is thawed. */
+    private CompletableFuture<byte[]> applyWithoutRecord(Pod caller, int amount) {
+        CompletableFuture<Void> applied = new CompletableFuture<>();
+        bank.decisions = (id, isAccepted) -> {
+            if (applied.complete(null)) {
+                bank.database.freeze();
+            }
+        };
+        CompletableFuture<byte[]> answer = caller.log.submit(new byte[] {(byte) amount, 0, 0, 0, 0});
+        bank.ended(applied);
+        return answer;
+    }
+
+    private static List<CompletableFuture<Long>> waitingReads(Pod pod) {
+        return List.of(
+                pod.read(),
+                pod.log.read(ofSeconds(10), () -> pod.account.total),
+                pod.log.read(LogPosition.START, () -> pod.account.total));
+    }
+}
