@@ -11,13 +11,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.CommandRejectedException;
+import dev.handover.Configuration;
 import dev.handover.Tier;
+import dev.handover.archive.internal.database.WriteThroughRows.Mark;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.LogPosition;
+import dev.handover.replication.internal.replica.Replica;
+import dev.handover.replication.internal.writethrough.Inheritance;
+import dev.handover.replication.protocol.internal.Effect;
+import dev.handover.replication.protocol.internal.LogEntry;
 import dev.handover.simulation.Bank.Pod;
 import dev.handover.simulation.Bank.Trait;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -133,6 +140,30 @@ class RecordedAnswersTest {
         leader.book(SMALL);
 
         follower.hasEverything();
+    }
+
+    /**
+     * The archive may end with a rejected command whose record is only among the inherited rows. A restart that does not
+     * see those rows applies that command with its own rules. Its thread can continue at once, as this stage does.
+     */
+    @Test
+    void shouldShowInheritedEntriesBeforeTheRestartContinues() {
+        Pod killed = bank.start("a", "1").ready();
+        killed.trickle(3);
+        killed.process.kill();
+        Pod next = bank.launch("b", "2", Set.of());
+        bank.simulator.sleep(ofSeconds(1));
+        Replica replica = next.node.internals().runtime().replica(Bank.GROUP);
+        Configuration known = replica.standing().configuration();
+        long index = replica.board().lastIndex() + 1;
+        LogEntry entry = LogEntry.barrier(index, known.epoch(), Long.MAX_VALUE, new byte[0]);
+        var rows = new Effect.WriteThrough(known.epoch(), index == 1 ? 0 : known.epoch(), List.of(entry));
+
+        CompletableFuture<Long> seen = new Inheritance(new Mark(true, index, known.epoch()), List.of(rows))
+                .giveTo(replica, known.lineage())
+                .thenApply(isComplete -> replica.board().lastIndex());
+
+        assertThat(bank.ended(seen)).isCompletedWithValue(index);
     }
 
     @Test

@@ -402,6 +402,10 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
                 stops(node.self());
             }
             take(event);
+            if (event instanceof Event.Inherited) {
+                // O3: a restart may continue before the flush, and must see that records can follow the archive's end.
+                board.indexes(core.lastIndex(), board.commitIndex());
+            }
             touch();
         }
     }
