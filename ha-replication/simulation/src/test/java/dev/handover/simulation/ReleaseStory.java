@@ -439,8 +439,12 @@ enum ReleaseStory {
                 leader.snapshot();
             }
             Pod successor = bank.start("b", "1").ready();
-            leader.book(LARGE);
+            leader.account.blocksNanos = Duration.ofSeconds(1).toNanos();
+            CompletableFuture<byte[]> unused = leader.log.submit(new byte[] {LARGE});
+            bank.simulator.sleep(Duration.ofMillis(100)); // it is committed, and has no record
             leader.process.kill();
+            bank.acknowledged += LARGE;
+            bank.await("b leads", () -> successor.log.status().role() == Role.LEADER);
             successor.hasEverything();
             successor.restart("2", LIMIT).neverReady("rejects the command at index");
         }
