@@ -420,10 +420,13 @@ enum ReleaseStory {
             pod.trickle(1);
             pod.snapshot();
             pod = pod.restart("2", LIMIT, NEW_FORMAT).ready();
-            assertThat(pod.book(LARGE)).isFalse();
+            pod.account.blocksNanos = Duration.ofMillis(100).toNanos();
+            CompletableFuture<byte[]> answer = pod.log.submit(new byte[] {LARGE});
+            bank.simulator.sleep(Duration.ofMillis(50));
             if (!pod.node.isDisposable()) {
-                pod.snapshot();
+                pod.snapshot(); // it begins between the command and its record
             }
+            assertThat(bank.ended(answer)).isCompletedExceptionally();
             pod.restart("1").ready().hasEverything();
         }
     },
