@@ -8,6 +8,7 @@ import dev.handover.RedundancyException;
 import dev.handover.ReplicaClosedException;
 import dev.handover.internal.Environment;
 import dev.handover.logging.internal.Loggers;
+import dev.handover.replication.Consistency;
 import dev.handover.replication.Session;
 import dev.handover.replication.internal.HostedStateMachine.Host;
 import dev.handover.shared.LockTable.Claim;
@@ -33,7 +34,8 @@ import org.slf4j.Logger;
 
 /**
  * Gets and releases the locks of this process. While it has any, it sends a sign of life every two seconds. Each one
- * that is applied renews a lease, which ends before the leader may take the process for silent.
+ * that is applied renews a lease, which ends before the leader may take the process for silent. The lease is also
+ * renewed while the group commits nothing, for example without its database, because no lock is taken away then.
  */
 final class LockManager implements Runnable, LockSeries.Owner {
     private static final Logger LOG = Loggers.of(LockManager.class);
@@ -428,6 +430,7 @@ final class LockManager implements Runnable, LockSeries.Owner {
             known.keySet().removeIf(own::containsKey);
             releaseAgain(known);
             signOfLife();
+            renewDuringStall();
         }
         return !own.isEmpty();
     }
@@ -467,6 +470,21 @@ final class LockManager implements Runnable, LockSeries.Owner {
                 nextSignNanos = nanos;
             }
         });
+    }
+
+    /** The read tells a stalled group from one that this instance does not reach. */
+    private void renewDuringStall() {
+        long nanos = environment.nanoTime();
+        long appliedNanos = machine.appliedNanos();
+        long sparedNanos = SilenceDetector.sparedNanos(nanos - appliedNanos);
+        // If the lease had ended before the stall, the command that frees the locks may be waiting in the log.
+        if (!own.isEmpty() && sparedNanos > 0 && leaseEndNanos.get() - appliedNanos > 0) {
+            calls.log().read(Consistency.LINEARIZABLE, machine::appliedNanos).thenAccept(newest -> {
+                if (newest == appliedNanos) {
+                    renewed(nanos + sparedNanos - SilenceDetector.SILENCE_NANOS);
+                }
+            });
+        }
     }
 
     // ---- the end

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * dev.handover.fencing}).
  *
  * <p>The locks of a process that ends go to others at once, or after ten seconds if it ends within moments of its first
- * lock. Time in which the group refuses writes does not count toward the ten seconds.
+ * lock. Time in which the group cannot commit does not count toward the ten seconds, and a lock stays valid for as long
+ * as the group answers reads.
  *
  * <p>When its node begins to close, a lock is no longer valid. The node waits up to its {@code drainTimeout} for the
  * lock to be closed, and then releases it.

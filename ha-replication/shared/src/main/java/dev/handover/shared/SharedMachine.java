@@ -44,6 +44,7 @@ final class SharedMachine implements StateMachine, HostedStateMachine, OwnCopy.K
     private volatile Environment environment;
     private volatile SharedContent content;
     private volatile long lastIndex;
+    private volatile long appliedNanos;
     private volatile boolean wasRestored;
     /** The log time until which the permits of some rate limit are used up. */
     private volatile long usedUpMillis;
@@ -99,6 +100,11 @@ final class SharedMachine implements StateMachine, HostedStateMachine, OwnCopy.K
     /** Returns the index of the last command in {@link #content}, or a lower one. */
     long lastIndex() {
         return lastIndex;
+    }
+
+    /** Returns when the last command or snapshot was applied, by the monotonic clock. */
+    long appliedNanos() {
+        return appliedNanos;
     }
 
     /** Calls the listener after each change, on the node's own thread, so it must return at once. */
@@ -322,7 +328,8 @@ final class SharedMachine implements StateMachine, HostedStateMachine, OwnCopy.K
 
     @Override
     public byte[] apply(Command command) {
-        clock.observe(command.timestampMillis(), environment.nanoTime(), hasDeadlines(command.timestampMillis()));
+        appliedNanos = environment.nanoTime();
+        clock.observe(command.timestampMillis(), appliedNanos, hasDeadlines(command.timestampMillis()));
         SharedContent before = content;
         Request request = Request.of(command.payload());
         if (request.needsLevel() && !levelUsed.isDone()) {
@@ -475,6 +482,7 @@ final class SharedMachine implements StateMachine, HostedStateMachine, OwnCopy.K
     @Override
     public void restore(InputStream in) throws IOException {
         SharedContent restored = ContentCodec.read(new DataInputStream(new BufferedInputStream(in)), content.cleared());
+        appliedNanos = environment.nanoTime();
         wasRestored = true;
         restored.limits().all().forEach((name, limit) -> noteDebt(restored.limits(), limit));
         noteDebt(restored.limits(), restored.limits().keyed().usedUpNanos());

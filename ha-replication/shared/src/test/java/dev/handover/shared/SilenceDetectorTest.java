@@ -34,18 +34,44 @@ class SilenceDetectorTest {
     }
 
     @Test
-    void shouldLeaveTheOwnerSixSecondsAfterWritesWereRefused() {
+    void shouldLeaveTheOwnerTenSecondsAfterWritesWereRefused() {
         for (long end = 4000; end < 30_000; end += 500) {
             long refusedUntil = end;
             detector.clear();
-            assertThat(run(0, 60_000, millis -> millis >= refusedUntil)).isBetween(end + 6000, end + 10_000);
+            assertThat(run(0, 60_000, millis -> millis >= refusedUntil)).isBetween(end + 10_000, end + 10_500);
+        }
+    }
+
+    /** Commits stall from one time to another, and a probe waits for the end. */
+    @Test
+    void shouldSpareTheOwnerForAsLongAsItExpectsAfterAStall() {
+        Trie<Process> processes = Trie.<Process>empty().put("p", OWNER);
+        for (long from = 0; from < 8000; from += 250) {
+            for (long until = from + 4000; until < 20_000; until += 250) {
+                detector.clear();
+                long millis = 0;
+                for (boolean silent = false; !silent; millis += silent ? 0 : 500) {
+                    long sent = millis;
+                    if (detector.needsProbe(processes, sent * MILLI)) {
+                        while (millis >= from && millis < until) {
+                            millis += 250;
+                            detector.needsProbe(processes, millis * MILLI);
+                        }
+                        detector.probed(true, sent * MILLI, millis * MILLI);
+                        silent = detector.isSilent("p", OWNER, sent * MILLI);
+                    }
+                }
+                assertThat((millis - until) * MILLI)
+                        .as("stalled from %d to %d", from, until)
+                        .isGreaterThanOrEqualTo(SilenceDetector.sparedNanos((until - from) * MILLI));
+            }
         }
     }
 
     @Test
     void shouldBeginAgainAfterAPauseOfTheLeader() {
         assertThat(run(0, 2000, millis -> true)).isNegative();
-        assertThat(run(20_000, 60_000, millis -> true)).isEqualTo(30_000);
+        assertThat(run(20_000, 60_000, millis -> true)).isEqualTo(30_500);
     }
 
     @Test
