@@ -14,12 +14,11 @@ import org.slf4j.Logger;
 
 /**
  * Writes last accesses in the background. A write that fails is repeated until it succeeds or its session has ended.
+ * Each stored session has at most one pending access, so the budget of sessions bounds them.
  */
 final class AccessWriter implements AutoCloseable {
-    static final int MAX_PENDING = 10_000;
-
     private static final Logger LOG = Loggers.of(AccessWriter.class);
-    private static final int THREADS = 8;
+    private static final int THREADS = 32;
     private static final Duration PAUSE = Duration.ofMillis(500);
     private static final Duration DRAIN = Duration.ofSeconds(2);
 
@@ -39,9 +38,9 @@ final class AccessWriter implements AutoCloseable {
         pool = environment.newPool("handover-sessions", THREADS, Duration.ofMinutes(1));
     }
 
-    /** Never waits. Returns false if the caller has to write the access itself, because too many are pending. */
+    /** Never waits. Returns false if the caller has to write the access itself, because this is closed. */
     synchronized boolean offer(String id, Access access) {
-        if (closed || pending.size() >= MAX_PENDING && !pending.containsKey(id)) {
+        if (closed) {
             return false;
         }
         if (pending.put(id, access) == null) {

@@ -1,6 +1,5 @@
 package dev.handover.spring.session;
 
-import dev.handover.HandoverException;
 import dev.handover.spring.session.SessionClock.Access;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,8 +21,6 @@ import org.springframework.session.Session;
 final class SharedSession implements Session {
     /** An older access does not come from a request, but from code that wants to age the session. */
     private static final long BACKDATED_MILLIS = 10_000;
-
-    private static final long JUST_FAILED_MILLIS = 500;
 
     /**
      * What all sessions of a repository use.
@@ -55,8 +52,6 @@ final class SharedSession implements Session {
     private @Nullable Access access;
     private boolean backdated;
     private boolean accessNeedsSave;
-    private @Nullable HandoverException failure;
-    private @Nullable Access failed;
 
     SharedSession(Services services, StoredSession base, boolean isNew) {
         this.services = services;
@@ -124,8 +119,7 @@ final class SharedSession implements Session {
         access = now;
         backdated = clock.ageMillis(now) > BACKDATED_MILLIS && now.wallMillis() < base.accessedMillis();
         if (!isNew && !backdated && clock.isDue(now, base)) {
-            boolean endsSoon = base.remainingMillis(clock.logMillis()) < base.writeIntervalMillis();
-            accessNeedsSave = !services.accesses.offer(base.id(), now) || endsSoon;
+            accessNeedsSave = !services.accesses.offer(base.id(), now);
         }
     }
 
@@ -214,18 +208,6 @@ final class SharedSession implements Session {
         isNew = false;
         backdated = false;
         accessNeedsSave = false;
-    }
-
-    synchronized void saveFailed(HandoverException cause) {
-        failure = cause;
-        failed = clock.access(clock.now());
-    }
-
-    /** The filter of Spring Session saves again right after a failure, and the client would wait twice. */
-    synchronized void throwIfSaveJustFailed() {
-        if (failure != null && failed != null && clock.ageMillis(failed) < JUST_FAILED_MILLIS) {
-            throw failure;
-        }
     }
 
     /** Leaves out the id, which is a secret. */

@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.session.FindByIndexNameSessionRepository;
@@ -31,9 +33,9 @@ import org.springframework.session.SessionIdGenerator;
  *   <li>A save writes only what was set or removed, so concurrent requests keep each other's attributes. It is atomic,
  *       also with a new id, and never brings back a session that was deleted or has expired.
  *   <li>A save without a change waits for no disk. The last access is written in the background, after a twentieth of
- *       the timeout or a minute, whichever is less. An idle session ends up to twice that time late. It ends early
- *       only if an access cannot be written in time, for example because its instance dies. A save does wait if its
- *       session is about to end, or if the accesses of 10,000 other sessions are not written yet.
+ *       the timeout or a minute, whichever is less. An idle session ends up to twice that time late, or 40 s
+ *       more with a timeout of a minute or longer. It ends early only if an access cannot be written in time, for
+ *       example because its instance dies.
  *   <li>All sessions together have a {@linkplain #setMaxBytes budget}. When it is used up, sessions without a
  *       principal end early. If none is left, new and larger sessions are refused.
  *   <li>An attribute that cannot be decoded counts as absent, and is logged.
@@ -43,6 +45,9 @@ import org.springframework.session.SessionIdGenerator;
  * A write with an unknown outcome is repeated for 15 s. Any thread may call them.
  */
 public final class SharedSessionRepository implements FindByIndexNameSessionRepository<Session>, AutoCloseable {
+    private static final long JUST_FAILED_MILLIS = 500;
+
+    private final Environment environment;
     private final SessionClock clock;
     private final SharedAccess access;
     private final SessionBudget budget;
@@ -54,6 +59,9 @@ public final class SharedSessionRepository implements FindByIndexNameSessionRepo
 
     /** The sessions that were announced as created, and are not stored yet. */
     private final Map<String, WeakReference<Session>> unsaved = Collections.synchronizedMap(new WeakHashMap<>());
+
+    /** The calls that have just failed: reads by their id, and saves by their session object. */
+    private final Map<Object, HandoverException> failures = new ConcurrentHashMap<>();
 
     private volatile @Nullable SessionEvents events;
     private volatile Duration timeout = MapSession.DEFAULT_MAX_INACTIVE_INTERVAL;
@@ -67,7 +75,7 @@ public final class SharedSessionRepository implements FindByIndexNameSessionRepo
     public SharedSessionRepository(SharedState shared, Codec<Object> attributes) {
         access = shared.internals();
         ReplicatedLog log = access.log();
-        Environment environment = Environment.ofHolder(log);
+        environment = Environment.ofHolder(log);
         clock = new SessionClock(environment, log);
         budget = new SessionBudget(environment, shared, clock);
         store = new SessionStore(environment, shared, clock, budget);
@@ -170,7 +178,7 @@ public final class SharedSessionRepository implements FindByIndexNameSessionRepo
         if (published != null && change.isNew()) {
             published.stores(change.own().id());
         }
-        if (!store(own, change) && change.changesId()) {
+        if (!unlessJustFailed(own, () -> store.save(change)) && change.changesId()) {
             throw new IllegalStateException("the id of an HTTP session was not changed, because the session has ended,"
                     + " or a concurrent login has changed its id first");
         }
@@ -181,19 +189,37 @@ public final class SharedSessionRepository implements FindByIndexNameSessionRepo
         storedIds.remove(change.own().id());
     }
 
-    private boolean store(SharedSession session, SessionChange change) {
-        session.throwIfSaveJustFailed();
+    /**
+     * Returns false if {@link #save} would do nothing. Not for applications.
+     *
+     * @hidden
+     */
+    public boolean needsWrite(Session session) {
+        return !(session instanceof SharedSession own) || own.change() != null;
+    }
+
+    /** The filter of Spring Session repeats a call right after its failure, and the client would wait twice. */
+    private <T extends @Nullable Object> T unlessJustFailed(Object subject, Supplier<T> call) {
+        HandoverException earlier = failures.get(subject);
+        if (earlier != null) {
+            throw earlier;
+        }
         try {
-            return store.save(change);
+            return call.get();
         } catch (HandoverException e) {
-            session.saveFailed(e);
+            if (!Thread.currentThread().isInterrupted()) { // which says nothing about other requests
+                failures.put(subject, e);
+                environment
+                        .timers()
+                        .after(JUST_FAILED_MILLIS, TimeUnit.MILLISECONDS, () -> failures.remove(subject, e));
+            }
             throw e;
         }
     }
 
     @Override
     public @Nullable Session findById(String id) {
-        StoredSession stored = store.find(id);
+        StoredSession stored = unlessJustFailed(id, () -> store.find(id));
         return stored == null ? null : sessionOf(stored);
     }
 

@@ -39,6 +39,9 @@ record StoredSession(
 
     private static final long LONGEST_TIMEOUT_MILLIS = TimeUnit.DAYS.toMillis(100 * 365);
     private static final long LONGEST_WRITE_INTERVAL_MILLIS = TimeUnit.MINUTES.toMillis(1);
+    /** Outlasts an outage of the database for the default store lease, and the reconnection. */
+    private static final long OUTAGE_MILLIS = TimeUnit.SECONDS.toMillis(40);
+
     private static final int WRITES_PER_TIMEOUT = 20;
     private static final long FIRST_VISIT_MILLIS = 1000;
     /** What a shared map counts for an entry with the key of a session. */
@@ -55,12 +58,15 @@ record StoredSession(
 
     /**
      * Returns how long the session lives after the stored access. The last real access may be one interval later, and
-     * another interval is left for the write of an access that comes just in time.
+     * another interval is left for the write of an access that comes just in time. That is at least the time of
+     * an outage, unless the timeout itself is hardly longer.
      */
     long lifetimeMillis() {
+        long forWrite =
+                Math.max(writeIntervalMillis(), timeoutMillis < TimeUnit.MINUTES.toMillis(1) ? 0 : OUTAGE_MILLIS);
         return timeoutMillis < 0 || timeoutMillis > LONGEST_TIMEOUT_MILLIS
                 ? FOREVER
-                : timeoutMillis + 2 * writeIntervalMillis();
+                : timeoutMillis + writeIntervalMillis() + forWrite;
     }
 
     /** Returns the time to live that is left at this time of the log; zero or less if the session has ended. */

@@ -373,15 +373,35 @@ class SharedSessionRepositoryTest {
     }
 
     @Test
-    void shouldBoundThePendingAccesses() {
-        SessionClock clock = new SessionClock(b.process, cluster.log("node-2"));
-        AccessWriter writer = new AccessWriter(
-                b.process, new SessionStore(b.process, b.shared, clock, new SessionBudget(b.process, b.shared, clock)));
-        for (int i = 0; i < AccessWriter.MAX_PENDING; i++) {
-            assertThat(writer.offer("id-" + i, clock.access(clock.now()))).isTrue();
+    void shouldNeitherWaitForAnAccessNorEndTheSessionWhileWritesFail() throws InterruptedException {
+        String lastMoment = a.create(NOTHING);
+        String minute = a.create(session -> session.setMaxInactiveInterval(Duration.ofMinutes(1)));
+        sleep(21_500);
+        b.lostCommands = Integer.MAX_VALUE;
+        b.request(lastMoment, NOTHING);
+        sleep(38_000);
+        for (int second = 0; second < 30; second++) {
+            b.request(minute, NOTHING);
+            sleep(1000);
         }
-        assertThat(writer.offer("id-0", clock.access(clock.now()))).isTrue();
-        assertThat(writer.offer("another", clock.access(clock.now()))).isFalse();
+        b.lostCommands = 0;
+        sleep(55_000);
+        assertThat(c.sessions.findById(minute)).isNotNull();
+    }
+
+    @Test
+    void shouldNotLetARequestWaitAgainInItsSecondRead() throws InterruptedException {
+        String id = a.create(ALICE);
+        cluster.isolate("node-3");
+        assertThatThrownBy(() -> c.sessions.findById(id)).isInstanceOf(HandoverException.class);
+        long began = c.process.nanoTime();
+
+        assertThatThrownBy(() -> c.sessions.findById(id)).isInstanceOf(HandoverException.class);
+        assertThat(Duration.ofNanos(c.process.nanoTime() - began)).isLessThan(Duration.ofMillis(10));
+
+        cluster.heal();
+        sleep(1000);
+        assertThat(c.sessions.findById(id)).isNotNull();
     }
 
     @ParameterizedTest

@@ -11,14 +11,26 @@ import org.springframework.session.ReactiveFindByIndexNameSessionRepository;
 import org.springframework.session.ReactiveSessionRepository;
 import org.springframework.session.Session;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
-/** The repository for WebFlux. Its calls wait on Reactor's bounded threads for blocking work, not on an event loop. */
+/**
+ * The repository for WebFlux. Its calls wait on Reactor's bounded threads for blocking work, not on an event loop.
+ * Writes have threads of their own, so that no read queues behind one that waits for the database.
+ */
 final class ReactiveSessions
         implements ReactiveSessionRepository<Session>,
                 ReactiveFindByIndexNameSessionRepository<Session>,
                 AutoCloseable {
+    private static final int IDLE_SECONDS = 60;
+
     private final SharedSessionRepository sessions;
+    private final Scheduler writers = Schedulers.newBoundedElastic(
+            Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE,
+            Schedulers.DEFAULT_BOUNDED_ELASTIC_QUEUESIZE,
+            "handover-session-writes",
+            IDLE_SECONDS,
+            true);
 
     ReactiveSessions(SharedSessionRepository sessions) {
         this.sessions = sessions;
@@ -28,18 +40,22 @@ final class ReactiveSessions
         sessions.setApplicationEventPublisher(publisher);
     }
 
-    @SuppressWarnings("try") // the mark only has to be closed
     private static <T> Mono<T> blocking(Supplier<@Nullable T> call) {
+        return blocking(Schedulers.boundedElastic(), call);
+    }
+
+    @SuppressWarnings("try") // the mark only has to be closed
+    private static <T> Mono<T> blocking(Scheduler threads, Supplier<@Nullable T> call) {
         return Mono.defer(() -> {
                     try (Registration mark = RequestThreads.enter()) {
                         return Mono.justOrEmpty(call.get());
                     }
                 })
-                .subscribeOn(Schedulers.boundedElastic());
+                .subscribeOn(threads);
     }
 
-    private static Mono<Void> blockingChange(Runnable change) {
-        return blocking(() -> {
+    private Mono<Void> blockingChange(Runnable change) {
+        return blocking(writers, () -> {
                     change.run();
                     return true;
                 })
@@ -53,7 +69,8 @@ final class ReactiveSessions
 
     @Override
     public Mono<Void> save(Session session) {
-        return blockingChange(() -> sessions.save(session));
+        return blocking(() -> sessions.needsWrite(session))
+                .flatMap(needed -> needed ? blockingChange(() -> sessions.save(session)) : Mono.empty());
     }
 
     @Override
@@ -74,5 +91,6 @@ final class ReactiveSessions
     @Override
     public void close() {
         sessions.close();
+        writers.dispose();
     }
 }
