@@ -24,6 +24,8 @@ import org.slf4j.Logger;
  *
  * <p>The state of a key is its debt: the time until it has all its permits again. A call is granted if the debt stays
  * within the burst.
+ *
+ * <p>With write-through, reports are rare, and this class also gives the permits of plain limits.
  */
 final class BurstLedger {
     private static final Logger LOG = Loggers.of(BurstLedger.class);
@@ -36,6 +38,9 @@ final class BurstLedger {
     private static final long MIN_AWAY_NANOS = 100 * MILLI;
 
     private static final long MAX_AWAY_NANOS = 2000 * MILLI;
+    /** With write-through, all instances together send one report in this time. */
+    private static final long PACE_NANOS = 100 * MILLI;
+
     private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_BYTES = 64 << 10;
     /** How many keys are examined at a time while none can be reported. */
@@ -58,6 +63,11 @@ final class BurstLedger {
 
         /** Returns the memory beyond {@link #freeBytes} for known keys, and for limits with few keys. */
         long reserveBytes();
+
+        /** Returns whether each report costs a commit of the database. */
+        default boolean writesThrough() {
+            return false;
+        }
     }
 
     /** The permits of one key that the copy lacks. Times are by the monotonic clock. */
@@ -73,6 +83,9 @@ final class BurstLedger {
         long sinceNanos;
 
         boolean queued;
+        /** Null unless permits are refilled faster than they are reported. */
+        @Nullable
+        LimitPart part;
 
         Pending(String key, long now) {
             this.key = key;
@@ -114,6 +127,11 @@ final class BurstLedger {
 
     private long waitsSinceNanos;
     private long sentNanos;
+    /** The reports of all instances since then. */
+    private int reports;
+    /** How many instances have sent some before that, at least 1. */
+    private int senders = 1;
+
     private long warnedNanos;
     /** Lowered if {@code maxCommandBytes} is small. */
     private int maxBytes = MAX_BYTES;
@@ -128,6 +146,21 @@ final class BurstLedger {
     /** Returns the estimated memory for the permits that the copy lacks. */
     synchronized long bytes() {
         return bytes;
+    }
+
+    /** Returns whether reports are rare. A {@link LimitReporter} would charge their permits too late then. */
+    boolean isPaced() {
+        return group.writesThrough();
+    }
+
+    /** Returns the time between two reports of this instance, while this many instances send some. */
+    private long periodNanos(int senders) {
+        return isPaced() ? senders * PACE_NANOS : LimitReporter.REPORT_NANOS;
+    }
+
+    /** Returns how many instances send reports now. */
+    private int senders(Share share) {
+        return Math.max(senders, Math.min(reports, share.instances()));
     }
 
     // ---- permits
@@ -151,12 +184,12 @@ final class BurstLedger {
         long burstNanos = burst * LimitCosts.interval(limit.permits, limit.perNanos);
         long awayNanos = Math.max(MIN_AWAY_NANOS, Math.min(burstNanos / 10, MAX_AWAY_NANOS));
         synchronized (this) {
-            long late = lateNanos(accounts.get(numbers), now);
+            long late = lateNanos(accounts.get(numbers), now, share);
             if (strict && late > CopyConfirmations.VALID_NANOS) {
                 return Decision.UNAVAILABLE;
             }
             int parts = counted && late <= awayNanos ? 1 : share.instances();
-            return take(limit, numbers, burstNanos, key, count, parts);
+            return take(limit, numbers, burstNanos, key, count, parts, share);
         }
     }
 
@@ -165,13 +198,15 @@ final class BurstLedger {
     }
 
     /** Returns for how long the oldest permit of the limit has been waiting to be counted. */
-    private long lateNanos(@Nullable Account account, long now) {
+    private long lateNanos(@Nullable Account account, long now, Share share) {
+        long planned = periodNanos(share.instances()) - LimitReporter.REPORT_NANOS;
         Pending oldest = account == null ? null : account.queue.peek();
-        return Math.max(waits ? now - waitsSinceNanos : 0, oldest == null ? 0 : now - oldest.sinceNanos);
+        return Math.max(waits ? now - waitsSinceNanos : 0, oldest == null ? 0 : now - oldest.sinceNanos - planned);
     }
 
     /** @param parts the number of instances that divide the limit; 1 while the group counts */
-    private Decision take(LimitBucket limit, Numbers numbers, long burstNanos, String key, long count, int parts) {
+    private Decision take(
+            LimitBucket limit, Numbers numbers, long burstNanos, String key, long count, int parts, Share share) {
         LimitTable limits = reporter.newest(); // under the lock, or it could lack a key that was just dropped here
         long now = group.nanoTime();
         long interval = LimitCosts.interval(numbers.permits, numbers.perNanos);
@@ -182,11 +217,12 @@ final class BurstLedger {
             return full(limits, numbers.name, account == null ? 0 : account.keys.size(), now);
         }
         long debt = Math.max(key.isEmpty() ? limit.ownDebt(now) : 0, pending == null ? 0 : pending.floorNanos - now);
+        int active = senders(share);
         if (known != null) {
             long unsent = pending == null || parts > 1 ? 0 : pending.costNanos;
             debt = Math.max(debt, known.leftNanos(reporter.groupNanos(now), interval, burstNanos) + unsent);
         }
-        debt = Math.max(debt, 0);
+        debt = Math.max(debt, pending == null || pending.part == null ? 0 : pending.part.debt(now, active));
         long unit = interval * parts;
         long cost = unit * count;
         // A call passes a little early, so that waiting for retryAfter is enough on every instance.
@@ -196,7 +232,11 @@ final class BurstLedger {
         boolean hasOtherNumbers = known != null && known.intervalNanos() != interval; // a report converts the debt
         if (granted && count > 0 || hasOtherNumbers && pending == null) {
             debt += granted ? cost : 0;
-            note(numbers, burstNanos, key, granted ? interval * count : 0, debt, now);
+            pending = note(numbers, burstNanos, key, granted ? interval * count : 0, debt, now);
+            if (granted && isPaced() && interval < periodNanos(share.instances())) {
+                pending.part = pending.part == null ? new LimitPart() : pending.part;
+                pending.part.given(interval * count, now, active);
+            }
             if (key.isEmpty()) {
                 limit.owe(now + debt);
             }
@@ -205,7 +245,7 @@ final class BurstLedger {
         return Decision.of(granted, remaining, wait + LimitCosts.MARGIN_NANOS - early);
     }
 
-    private void note(Numbers numbers, long burstNanos, String key, long cost, long debt, long now) {
+    private Pending note(Numbers numbers, long burstNanos, String key, long cost, long debt, long now) {
         Account account = accounts.get(numbers);
         if (account == null) {
             account = new Account(numbers);
@@ -228,24 +268,28 @@ final class BurstLedger {
         }
         if (!busy) {
             busy = true;
-            group.after(sentNanos + LimitReporter.REPORT_NANOS - now, this::send);
+            group.after(0, this::send);
         }
+        return pending;
     }
 
-    /** Notes a report of the leading site before it is applied, because a following site divides what that leaves. */
-    void applying(BurstReport report) {
-        if (follows) {
-            synchronized (this) {
-                long now = group.nanoTime();
-                for (Part part : report.parts()) {
-                    Account account = accounts.get(new Numbers(part.name(), part.permits(), part.perNanos()));
-                    for (Charge charge : part.charges()) {
-                        Pending pending = account == null ? null : account.keys.get(charge.key());
-                        if (pending != null) {
-                            long debt = Math.max(pending.floorNanos - now, 0) + charge.costNanos();
-                            pending.floorNanos = now + Math.min(debt, LimitCosts.longestDebt(part.burstNanos()));
-                        }
-                    }
+    /** Notes a report of any instance before it is applied. A following site divides what the leading one leaves. */
+    synchronized void applying(BurstReport report) {
+        reports++;
+        if (!follows && !isPaced()) {
+            return;
+        }
+        long now = group.nanoTime();
+        for (Part part : report.parts()) {
+            Account account = accounts.get(new Numbers(part.name(), part.permits(), part.perNanos()));
+            for (Charge charge : part.charges()) {
+                Pending pending = account == null ? null : account.keys.get(charge.key());
+                if (pending != null && pending.part != null) {
+                    pending.part.seen(charge.costNanos());
+                }
+                if (pending != null && follows) {
+                    long debt = Math.max(pending.floorNanos - now, 0) + charge.costNanos();
+                    pending.floorNanos = now + Math.min(debt, LimitCosts.longestDebt(part.burstNanos()));
                 }
             }
         }
@@ -312,7 +356,8 @@ final class BurstLedger {
     // ---- reports
 
     private void send() {
-        boolean counted = isCounted(group.share(group.nanoTime()));
+        Share share = group.share(group.nanoTime());
+        boolean counted = isCounted(share);
         List<Sent> sent = new ArrayList<>();
         BurstReport report;
         synchronized (this) {
@@ -322,6 +367,13 @@ final class BurstLedger {
                 next(AGAIN_NANOS);
                 return;
             }
+            long early = sentNanos + periodNanos(senders(share)) - now;
+            if (early > 0 && !hasBacklog()) {
+                next(early);
+                return;
+            }
+            senders = Math.max(1, Math.min(reports, share.instances()));
+            reports = 0;
             sentNanos = now;
             waitsSinceNanos = waits ? waitsSinceNanos : now;
             waits = true;
@@ -351,13 +403,18 @@ final class BurstLedger {
                 long left = Math.max(-longest, Math.min(pending.untilNanos - now, longest));
                 boolean old = now - pending.sinceNanos > LimitReporter.FORGET_NANOS;
                 long cost = old ? Math.min(pending.costNanos, Math.max(left, 0)) : pending.costNanos;
-                charges.add(new Charge(pending.key, cost, left));
+                if (pending.part != null) { // leaves room for what the others have given and not reported yet
+                    left -= (long) (periodNanos(senders) * (1 - pending.part.fraction(senders)));
+                }
+                charges.add(new Charge(pending.key, cost, Math.max(left, -longest)));
                 sent.add(new Sent(account, pending, cost, pending.sinceNanos));
                 pending.costNanos = 0;
                 pending.queued = false;
             }
             free -= charges.size() * BurstReport.CHARGE_BYTES;
-            parts.add(new Part(numbers.name, numbers.permits, numbers.perNanos, account.burstNanos, charges));
+            // The group forgives a debt beyond 20 bursts, which must hold the excess of all instances.
+            long burstNanos = Math.max(account.burstNanos, periodNanos(senders) / 4);
+            parts.add(new Part(numbers.name, numbers.permits, numbers.perNanos, burstNanos, charges));
             if (!account.queue.isEmpty()) {
                 turns.add(account);
             }
@@ -389,14 +446,25 @@ final class BurstLedger {
         long now = group.nanoTime();
         waits = false;
         for (Sent one : sent) {
+            if (one.pending.part != null) {
+                one.pending.part.reported(one.costNanos);
+                if (!one.pending.queued && one.costNanos > 0) { // keeps the part until a report has no permits
+                    one.pending.sinceNanos = now;
+                    enqueue(one.account, one.pending, false);
+                }
+            }
             if (one.pending.queued) {
                 recount(one.account, one.pending, limits, now);
             } else {
                 drop(one.account, one.pending);
             }
         }
-        boolean backlog = turns.stream().anyMatch(account -> account.queue.element().sinceNanos - sentNanos < 0);
-        next(backlog ? 0 : sentNanos + LimitReporter.REPORT_NANOS - now);
+        next(0);
+    }
+
+    /** Returns whether the last report has left out keys, or has failed. */
+    private boolean hasBacklog() {
+        return turns.stream().anyMatch(account -> account.queue.element().sinceNanos - sentNanos < 0);
     }
 
     /** Sets the debt to that of the copy plus the permits since the report, which ends the extra cost of parts. */

@@ -5,6 +5,7 @@ import dev.handover.NodeId;
 import dev.handover.internal.Environment;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.internal.HostedStateMachine.Host;
+import dev.handover.replication.protocol.internal.WriteThroughIds;
 import dev.handover.shared.LimitReporter.Mode;
 import dev.handover.shared.LimitReporter.Share;
 import java.util.TreeSet;
@@ -26,6 +27,7 @@ final class LimitGroup implements BurstLedger.Group {
     private final CopyConfirmations confirmations;
     private volatile Share share;
     private volatile long lookedNanos;
+    private volatile boolean writesThrough;
     /** When the feature level was first missing; 0 before. */
     private final AtomicLong levelWantedNanos = new AtomicLong();
 
@@ -82,6 +84,11 @@ final class LimitGroup implements BurstLedger.Group {
     }
 
     @Override
+    public boolean writesThrough() {
+        return writesThrough;
+    }
+
+    @Override
     public long freeBytes() {
         return quota.freeBytes();
     }
@@ -133,6 +140,8 @@ final class LimitGroup implements BurstLedger.Group {
             return before;
         }
         Host host = machine.host();
+        writesThrough =
+                host != null && host.isDisposable() && WriteThroughIds.appliesTo(configuration) && calls.hasLevel();
         NodeId self = status.self().node();
         TreeSet<NodeId> nodes = new TreeSet<>();
         nodes.add(self);

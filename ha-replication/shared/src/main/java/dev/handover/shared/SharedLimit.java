@@ -29,7 +29,10 @@ import java.util.Objects;
  * of the time that refills the burst (at least 0.1 s, at most 2 s). Each instance then gives at least one call. The
  * instances of a following site divide what the leading site leaves.
  *
- * <p>An instance reports up to 100 times a second, in one command for all its limits. A standby can give a burst that
+ * <p>With write-through, each report is a commit of the database, so all instances together send ten a second. If
+ * several give permits, the limit over ten seconds can be exceeded by 1.5 per cent for each of them.
+ *
+ * <p>Otherwise, an instance reports up to 100 times a second, in one command for all its limits. A standby can give a burst that
  * another instance has given up to 100 ms earlier. After the rate is raised, the permits of up to one second are lost.
  * The first use of a burst, a key, or more permits than those of 50 ms needs feature level 4.
  */
@@ -81,7 +84,9 @@ public final class SharedLimit {
 
     /** Returns whether one more call is allowed now. Never waits for the group. */
     public boolean tryAcquire() {
-        return plain ? bucket.tryAcquire(strict, 1) : decide(1).granted();
+        return plain && !ledger.isPaced()
+                ? bucket.tryAcquire(strict, 1)
+                : decide(1).granted();
     }
 
     /**
@@ -110,9 +115,12 @@ public final class SharedLimit {
             throw new IllegalArgumentException("limit '" + bucket.name + "': " + permits + " permits are below zero");
         }
         if (plain) {
-            return permits <= bucket.burst()
-                    ? bucket.decide(strict, permits)
-                    : withBurst(permits).decideWithoutSaving(permits);
+            if (permits > bucket.burst()) {
+                return withBurst(permits).decideWithoutSaving(permits);
+            }
+            return ledger.isPaced()
+                    ? ledger.decide(bucket, bucket.burst(), key, strict, permits)
+                    : bucket.decide(strict, permits);
         }
         long most = burst == NO_BURST ? bucket.permits : burst;
         if (permits > most) {

@@ -12,8 +12,10 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rate limits on three instances in simulated time, so that a busy machine cannot change the result. */
+/** Rate limits on several instances in simulated time, so that a busy machine cannot change the result. */
 class LimitSimulationTest {
     private static final long MICRO = 1_000;
     private static final long MILLI = 1_000 * MICRO;
@@ -31,6 +33,8 @@ class LimitSimulationTest {
     private final Deque<Long> given = new ArrayDeque<>();
     private final List<Instance> instances = new ArrayList<>();
     private UnaryOperator<SharedLimit> form = plain -> plain;
+    private long rate = RATE;
+    private boolean writesThrough;
     private SplittableRandom random;
     private long now;
     private long number;
@@ -49,9 +53,19 @@ class LimitSimulationTest {
         final long origin = random.nextLong(1L << 50);
         final double speed = 1 + (random.nextDouble() - 0.5) / 10_000;
         final LimitReporter reporter = new LimitReporter(this);
-        final SharedLimit limit =
-                form.apply(new SharedLimit(reporter.bucket("l", RATE, SECOND), new BurstLedger(this, reporter)));
+        final BurstLedger ledger = new BurstLedger(this, reporter);
+        final SharedLimit limit = form.apply(new SharedLimit(reporter.bucket("l", rate, SECOND), ledger));
         long calls;
+
+        Instance() {
+            machine.beforeBursts(ledger::applying);
+            machine.listen(reporter::newest);
+        }
+
+        @Override
+        public boolean writesThrough() {
+            return writesThrough;
+        }
 
         @Override
         public long nanoTime() {
@@ -117,7 +131,7 @@ class LimitSimulationTest {
 
         @Override
         public LimitReporter.Share share(long nanos) {
-            return new LimitReporter.Share(LimitReporter.Mode.REPORTING, 3, 0, origin);
+            return new LimitReporter.Share(LimitReporter.Mode.REPORTING, instances.size(), 0, origin);
         }
 
         @Override
@@ -157,47 +171,95 @@ class LimitSimulationTest {
         checkAccuracy(2);
     }
 
-    private void checkAccuracy(int seeds) {
-        double least = 1;
-        double most = 1;
-        for (int seed = 0; seed < seeds; seed++) {
-            random = new SplittableRandom(seed);
-            events.clear();
-            given.clear();
-            instances.clear();
-            now = 0;
-            lastApplied = 0;
-            for (int i = 0; i < 3; i++) {
-                instances.add(new Instance());
+    /** The least and the most permits in ten seconds, as parts of the limit. */
+    private record Range(double least, double most) {}
+
+    private void begin(long seed, int count) {
+        random = new SplittableRandom(seed);
+        events.clear();
+        given.clear();
+        instances.clear();
+        now = 0;
+        commands = 0;
+        lastApplied = 0;
+        for (int i = 0; i < count; i++) {
+            instances.add(new Instance());
+        }
+    }
+
+    private Range run(long end) {
+        while (!events.isEmpty()) {
+            Event next = events.poll();
+            now = next.at;
+            next.task.run();
+        }
+        double least = Double.MAX_VALUE;
+        double most = 0;
+        List<Long> times = List.copyOf(given);
+        int first = 0;
+        for (int last = 0; last < times.size(); last++) {
+            while (times.get(last) - times.get(first) > 10 * SECOND) {
+                first++;
             }
+            double part = (last - first + 1) / (10.0 * rate);
+            most = Math.max(most, part);
+            if (times.get(last) > 10 * SECOND && times.get(last) < end) {
+                least = Math.min(least, part);
+            }
+        }
+        return new Range(least, most);
+    }
+
+    /** The first instance is flooded from the start, and the others begin at that time with that pause. */
+    private Range runWithWriteThrough(int count, long othersFrom, long pauseNanos) {
+        writesThrough = true;
+        rate = 500;
+        begin(count, count);
+        long end = 25 * SECOND;
+        at(0, () -> instances.get(0).load(end, MILLI));
+        instances.subList(1, count).forEach(other -> at(othersFrom, () -> other.load(end, pauseNanos)));
+        Range range = run(end);
+        assertThat(commands).as("reports").isLessThan(11 * now / SECOND + 2 * count);
+        return range;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 5, 10})
+    void shouldSendTenReportsASecondWithWriteThroughAndBoundTheExcess(int count) {
+        for (UnaryOperator<SharedLimit> kind : List.<UnaryOperator<SharedLimit>>of(
+                plain -> plain, plain -> plain.withBurst(25).forKey("ann"))) {
+            form = kind;
+            for (long othersFrom : new long[] {0, 12 * SECOND}) {
+                Range range = runWithWriteThrough(count, othersFrom, MILLI);
+                assertThat(range.most).as("others from %d", othersFrom).isLessThan(1 + 0.015 * count);
+                assertThat(range.least).as("others from %d", othersFrom).isGreaterThan(1 - 0.015 * count);
+            }
+        }
+    }
+
+    @Test
+    void shouldGiveTheRestOfTheLimitToABusyInstanceWithWriteThrough() {
+        Range range = runWithWriteThrough(3, 0, 30 * MILLI);
+
+        assertThat(range.least).isGreaterThan(0.97);
+        assertThat(range.most).isLessThan(1.01);
+    }
+
+    private void checkAccuracy(int seeds) {
+        for (int seed = 0; seed < seeds; seed++) {
+            begin(seed, 3);
             long end = 25 * SECOND;
             awayFrom = random.nextLong(8 * SECOND, 12 * SECOND); // a leader is killed, and its instance with it
             awayUntil = awayFrom + random.nextLong(20 * MILLI, 150 * MILLI);
             at(0, () -> instances.get(0).load(awayFrom, 200 * MICRO)); // far too many calls
             at(random.nextLong(SECOND), () -> instances.get(1).load(end, 10 * MILLI)); // a few
             at(random.nextLong(SECOND), () -> instances.get(2).load(end, 100 * MICRO));
-            while (!events.isEmpty()) {
-                Event next = events.poll();
-                now = next.at;
-                next.task.run();
-            }
+            Range range = run(end);
             assertThat(instances.get(1).calls)
                     .as("seed %d: wants 100 a second", seed)
                     .isGreaterThan(500);
-            List<Long> times = List.copyOf(given);
-            int first = 0;
-            for (int last = 0; last < times.size(); last++) {
-                while (times.get(last) - times.get(first) > 10 * SECOND) {
-                    first++;
-                }
-                double part = (last - first + 1) / (10.0 * RATE);
-                most = Math.max(most, part);
-                if (times.get(last) > 10 * SECOND && times.get(last) < end) {
-                    least = Math.min(least, part);
-                }
-            }
+            assertThat(range.least).isGreaterThan(0.99);
+            assertThat(range.most).isLessThan(1.01);
         }
-        assertThat(least).isGreaterThan(0.99);
-        assertThat(most).isLessThan(1.01);
     }
 }
