@@ -101,6 +101,26 @@ final class AdapterAccess implements SharedAccess {
     }
 
     @Override
+    public boolean isCurrent(SharedMap<String, ?> cache, String key) {
+        return machine.wasReady()
+                && calls.cacheAge()
+                        .isCurrent(cache.codec().name(), cache.codec().text(key));
+    }
+
+    @Override
+    public boolean awaitConfirmation() {
+        return calls.cacheAge().awaitConfirmation();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> confirmation() {
+        CompletableFuture<Boolean> answer = calls.cacheAge().confirmation();
+        return answer.isDone()
+                ? answer
+                : answer.thenApplyAsync(confirmed -> confirmed, calls.async().threads());
+    }
+
+    @Override
     public void awaitOwnChanges() {
         calls.awaitOwnChanges();
     }

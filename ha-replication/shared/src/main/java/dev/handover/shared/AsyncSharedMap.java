@@ -171,8 +171,12 @@ public final class AsyncSharedMap<K, V> {
     private <T extends @Nullable Object> Operation<@Nullable Entry, T> usualRead(
             String text, Function<@Nullable Entry, T> result) {
         return Caches.isCache(codec.name())
-                ? read(key(text), Consistency.LOCAL, () -> machine.wasReady() ? local(text) : null, result)
+                ? new Operation<>(key(text), Kind.LOCAL_READ, 0, progress -> cached(text), result)
                 : read(key(text), Consistency.LINEARIZABLE, () -> local(text), result);
+    }
+
+    private CompletableFuture<@Nullable Entry> cached(String text) {
+        return calls.readCachedLater(codec.name(), text, () -> machine.wasReady() ? local(text) : null);
     }
 
     private <A extends @Nullable Object, T extends @Nullable Object> Operation<A, T> read(

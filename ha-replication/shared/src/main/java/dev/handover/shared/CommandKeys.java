@@ -16,7 +16,12 @@ final class CommandKeys {
 
     /** Returns the key for reading an entry. Those of caches have none, because any command may evict them. */
     static int ofEntry(String map, String key) {
-        return Caches.isCache(map) ? OwnCopy.ALL_KEYS : of(map.hashCode(), key.hashCode());
+        return Caches.isCache(map) ? OwnCopy.ALL_KEYS : ofNamed(map, key);
+    }
+
+    /** Returns the key of the commands that name an entry. The clearing of a cache names its entry "". */
+    static int ofNamed(String map, String key) {
+        return of(map.hashCode(), key.hashCode());
     }
 
     static int ofCounter(String name) {
@@ -84,7 +89,7 @@ final class CommandKeys {
                 changed.accept(of(0, hash(in)));
                 skip(in, Long.BYTES);
             } else if (kind == Batch.CLEAR && namesCache(in.duplicate())) {
-                skipText(in);
+                changed.accept(of(hash(in), 0));
             } else {
                 changed.accept(OwnCopy.ALL_KEYS);
                 return;

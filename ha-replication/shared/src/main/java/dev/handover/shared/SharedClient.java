@@ -385,6 +385,15 @@ final class SharedClient {
         return reader.get();
     }
 
+    /** Reads an entry of a cache. Returns null unless a lease or the leader confirms it, see {@link CacheAge}. */
+    <T> @Nullable T readCached(String cache, String key, Supplier<@Nullable T> reader) {
+        if (cacheAge.isCurrent(cache, key)) {
+            return reader.get();
+        }
+        boolean mayExist = reader.get() != null || ownIndex.get() > machine.lastIndex();
+        return mayExist && cacheAge.awaitConfirmation() ? reader.get() : null;
+    }
+
     /**
      * Waits until this copy has all changes that callers on this instance have made. It usually has, because the leader
      * announces a commit before it answers.
@@ -451,6 +460,16 @@ final class SharedClient {
                     ? CompletableFuture.completedFuture(value)
                     : after.thenApply(checked -> reader.get());
         });
+    }
+
+    /** Does the same as {@link #readCached}. */
+    <T> CompletableFuture<@Nullable T> readCachedLater(String cache, String key, Supplier<@Nullable T> reader) {
+        if (cacheAge.isCurrent(cache, key)) {
+            return CompletableFuture.completedFuture(reader.get());
+        }
+        return reader.get() != null || ownIndex.get() > machine.lastIndex()
+                ? cacheAge.confirmation().thenApply(confirmed -> confirmed ? reader.get() : null)
+                : CompletableFuture.completedFuture(null);
     }
 
     /** Calls the reader when {@link #awaitOwnChanges} would return. */

@@ -57,7 +57,7 @@ public final class SharedMap<K, V> {
 
     /**
      * Returns the value, with everything that was written before this call on any instance; null if there is none. A
-     * cache answers from this instance's copy instead.
+     * cache may have a miss instead, see {@link SharedState#cache}.
      */
     public @Nullable V get(K key) {
         String text = codec.text(key);
@@ -73,10 +73,7 @@ public final class SharedMap<K, V> {
         if (!Caches.isCache(name)) {
             return newest(key);
         }
-        // After a restart, or while it is cut off, the copy has entries that were removed long ago.
-        return machine.wasReady() && calls.cacheAge().isRecent()
-                ? read(Consistency.LOCAL, () -> updates.local(name, key))
-                : null;
+        return machine.wasReady() ? calls.readCached(name, key, () -> updates.local(name, key)) : null;
     }
 
     /**

@@ -276,9 +276,9 @@ public final class SharedState {
      * longest ago. It also evicts when maps, counters, locks or limits need the room. A value that is larger than the
      * cache is evicted at once, with the older value of its key. A map with the same name is another one.
      *
-     * <p>{@code get(key)} and {@code containsKey} read this instance's copy, as {@link
-     * dev.handover.replication.Consistency#LOCAL} does. They find nothing until it has been in sync once, and while the
-     * leader has not confirmed it for five seconds.
+     * <p>{@code get(key)} and {@code containsKey} read this instance's copy, and may miss the newest entries of others.
+     * They never find one that was removed or replaced: a hit needs a read lease, or the leader's confirmation within
+     * 100 ms. A site that follows finds nothing once its copy is five seconds old.
      *
      * <p>Several shared states with caches divide the free room of a process equally. When room is needed, the largest
      * cache shrinks. The status and the metrics list a cache as the map {@code handover.cache/NAME}, and leave it out

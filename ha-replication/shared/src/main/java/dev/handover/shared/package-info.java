@@ -72,10 +72,11 @@
  * `LockSupervisor` frees those of processes that are gone (`EndedProcesses`, `SilenceDetector`). `internal.locks` has
  * the locks of threads and of scheduled jobs. `GroupJoins` orders concurrent calls of `SharedState.join`. Rate limits:
  * `LimitBucket` gives permits, `LimitReporter` reports them to a `LimitGroup`, and `LimitCosts` charges them. With a
- * burst or a key, `BurstLedger` gives them and sends a `BurstReport`. `KeyedLimits` has the keys that lack permits, and
+ * burst or a key, `BurstLedger` gives them and sends a `BurstReport`, with write-through by a
+ * `LimitPart`. `KeyedLimits` has the keys that lack permits, and
  * `KeyExpiry` removes the others. Memory: `Quota` announces a state's part of the `HeapBudget` of its process, and
  * `RoomReclaimer` withdraws the announcements of nodes that are gone. `Reserve` keeps room for the locks of jobs.
- * `CacheAge` bounds how old the copy is that caches read. `AdapterAccess` serves `internal.adapters`.
+ * `CacheAge` confirms the copy that caches read. `AdapterAccess` serves `internal.adapters`.
  */
 @NullMarked
 package dev.handover.shared;

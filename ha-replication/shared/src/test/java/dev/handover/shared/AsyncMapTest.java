@@ -346,7 +346,7 @@ class AsyncMapTest {
     }
 
     @Test
-    void shouldEvictFromACacheAndReadItWhileTheGroupIsAway() {
+    void shouldEvictFromACacheAndMissWhileTheGroupIsAway() {
         start(3);
         AsyncSharedMap<String, String> cache =
                 on("node-3").cache("c", TEXT, 10_000).async();
@@ -355,9 +355,10 @@ class AsyncMapTest {
         }
         assertThat(cache.compute("last", old -> "value").join()).isEqualTo("value");
         assertThat(cache.size().join()).isBetween(2, 11);
-        cluster.isolate("node-3");
         assertThat(cache.get("last").join()).isEqualTo("value");
         assertThat(cache.containsKey("last").join()).isTrue();
+        cluster.isolate("node-3");
+        assertThat(cache.get("last").join()).isNull();
     }
 
     @Test

@@ -107,19 +107,22 @@ class CacheTest {
     }
 
     @Test
-    void shouldReadTheOwnCopyWhileTheOthersAreAway() throws Exception {
+    void shouldFindNothingWhileTheOthersAreAway() throws Exception {
         var cluster = start(3);
         SharedMap<String, String> cache = on(cluster, "node-2").cache("c", TEXT, MIB);
         cache.put("tea", "3.20");
         cache.put("brief", "1", Duration.ofSeconds(2));
         assertThat(cache.get("brief")).isEqualTo("1");
 
-        cluster.isolate("node-2");
         cluster.sleep(Duration.ofSeconds(3));
-
-        assertThat(cache.get("tea")).isEqualTo("3.20");
-        assertThat(cache.containsKey("tea")).isTrue();
         assertThat(cache.get("brief")).isNull();
+        assertThat(cache.containsKey("tea")).isTrue();
+
+        cluster.isolate("node-2");
+        on(cluster, "node-3").cache("c", TEXT, MIB).remove("tea");
+
+        assertThat(cache.get("tea")).isNull();
+        assertThat(cache.async().get("tea").join()).isNull();
     }
 
     @Test

@@ -80,6 +80,8 @@ class CommandKeysTest {
                 }
                 if (kind < 4) {
                     expected.add(kind == 3 ? CommandKeys.ofCounter(key) : CommandKeys.ofEntry(map, key));
+                } else {
+                    expected.add(CommandKeys.ofNamed(Caches.PREFIX + map, ""));
                 }
             }
 

@@ -25,6 +25,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
@@ -60,6 +61,17 @@ class CacheManagerBeanTest {
         @Cacheable("prices")
         public Flux<String> names(int number) {
             return Flux.just("new");
+        }
+
+        @Cacheable(cacheNames = "prices", key = "'slow'")
+        public int slow(Runnable meanwhile) {
+            meanwhile.run();
+            return runs.incrementAndGet();
+        }
+
+        @CachePut(cacheNames = "prices", key = "'slow'")
+        public int set(int price) {
+            return price;
         }
 
         @CacheEvict("prices")
@@ -113,6 +125,17 @@ class CacheManagerBeanTest {
                             .extracting(map -> map.name())
                             .containsExactly("handover.cache/handover.evictions", "handover.cache/prices");
                 });
+    }
+
+    @Test
+    void shouldKeepACachePutThatOvertakesAMethodAfterItsMiss() {
+        runner.withPropertyValues(ON).run(context -> {
+            Catalog catalog = context.getBean(Catalog.class);
+
+            assertThat(catalog.slow(() -> catalog.set(320))).isOne();
+
+            assertThat(catalog.slow(() -> {})).isEqualTo(320);
+        });
     }
 
     @Test

@@ -88,6 +88,12 @@ final class CacheEvictions {
         return name == null ? null : EntryFormat.value(name, access.peek(map, name));
     }
 
+    /** Returns the value if it needs no confirmation by the leader; otherwise null. */
+    byte @Nullable [] peekCurrent(Key key) {
+        String name = isPending(key) ? null : find(key);
+        return name == null || !access.isCurrent(map, name) ? null : EntryFormat.value(name, access.peek(map, name));
+    }
+
     private @Nullable String find(Key key) {
         return key instanceof Key.Text known ? known.text() : index.find((Key.Opaque) key);
     }
@@ -237,11 +243,19 @@ final class CacheEvictions {
         return transaction.put(stamps, stampOf(key), stamp()).remove(map, key.text());
     }
 
-    private void stampOpaque(List<Key.Opaque> keys) {
+    /** Returns a transaction after which delayed puts of the key fail, also if its entry is gone by then. */
+    SharedTransaction outdating(Key key) {
+        trimmer.trim();
+        return key instanceof Key.Opaque opaque
+                ? stampOpaque(List.of(opaque))
+                : shared.transaction().put(stamps, stampOf(key), stamp());
+    }
+
+    private SharedTransaction stampOpaque(List<Key.Opaque> keys) {
         byte[] stamp = stamp();
         SharedTransaction eviction = shared.transaction().put(stamps, stampOf(keys.get(0)), stamp);
         evictedKeys.add(eviction, keys, stamp);
-        eviction.commit();
+        return eviction;
     }
 
     private static <K extends Key> List<K> only(Class<K> kind, List<Key> keys) {
@@ -255,7 +269,7 @@ final class CacheEvictions {
         if (opaque.isEmpty()) {
             return false;
         }
-        inBatches(opaque, this::stampOpaque); // afterwards, this copy has all earlier puts
+        inBatches(opaque, batch -> stampOpaque(batch).commit()); // afterwards, this copy has all earlier puts
         KeyIndex.Matches matches = index.matches(opaque);
         removeEntries(matches.equal());
         removeEntries(matches.doubtful());

@@ -21,7 +21,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 final class CacheTransaction implements TransactionSynchronization {
     private static final Logger LOG = Loggers.of(SharedCacheManager.class);
 
-    private record Put(Seen seen, byte[] value) {}
+    /** @param fill stores the value of a miss in the background; null for a value that may come from a change */
+    private record Put(Seen seen, byte[] value, @Nullable Runnable fill) {}
 
     private final CacheWrites writes;
     private final CacheEvictions evictions;
@@ -73,9 +74,17 @@ final class CacheTransaction implements TransactionSynchronization {
         if (value != null && bytes + value.length <= CacheWrites.MAX_PENDING_BYTES) {
             bytes += value.length + key.size();
             evicted.remove(key);
-            puts.put(key, new Put(evictions.see(key), value));
+            puts.put(key, new Put(evictions.see(key), value, null));
         } else if (value == null || puts.containsKey(key)) {
             evicted(key);
+        }
+    }
+
+    /** Notes the value of a miss for a key that this transaction has not changed. It needs no eviction. */
+    void fill(Seen seen, byte[] value, Runnable store) {
+        if (bytes + value.length <= CacheWrites.MAX_PENDING_BYTES) {
+            bytes += value.length + seen.key().size();
+            puts.put(seen.key(), new Put(seen, value, store));
         }
     }
 
@@ -116,6 +125,7 @@ final class CacheTransaction implements TransactionSynchronization {
     }
 
     private void discardValues() {
+        puts.values().removeIf(put -> put.fill != null);
         List.copyOf(puts.keySet()).forEach(this::evicted);
     }
 
@@ -136,8 +146,12 @@ final class CacheTransaction implements TransactionSynchronization {
         } catch (HandoverException e) {
             LOG.debug("An eviction after a commit continues in the background", e);
         }
-        if (!isCleared) {
-            puts.values().forEach(put -> writes.putDelayed(put.seen, put.value, () -> true));
+        for (Put put : isCleared ? List.<Put>of() : puts.values()) {
+            if (put.fill != null) {
+                put.fill.run();
+            } else {
+                writes.putDelayed(put.seen, put.value, () -> true);
+            }
         }
     }
 }

@@ -28,8 +28,8 @@ final class CacheWrites {
     /** A delayed put is repeated if the eviction of another key was faster. */
     private static final int MAX_ATTEMPTS = 8;
 
-    private static final int THREADS = 8;
-    private static final int MIN_COUNTED_BYTES = 4 << 10;
+    private static final int THREADS = 16;
+    private static final int MIN_COUNTED_BYTES = 512;
 
     private final SharedAccess access;
     private final SharedMap<String, byte[]> map;
@@ -58,7 +58,7 @@ final class CacheWrites {
         threads = environment.newPool("handover-cache", THREADS, Duration.ofSeconds(1));
     }
 
-    /** Returns the value that a caller may get. Never waits. */
+    /** Returns the value that a caller may get once the copy is confirmed. Never waits. */
     byte @Nullable [] read(Key key) {
         return access.isRecent() && !evictions.isPending(key) ? evictions.peek(key) : null;
     }
@@ -77,17 +77,23 @@ final class CacheWrites {
      * Stores the value, or else evicts the older one.
      *
      * @param value null if it cannot be stored
-     * @throws HandoverException if this instance has an older value that can be neither replaced nor removed now
+     * @param isChange whether the value is known to come from a change, and not from a miss
+     * @throws HandoverException if it does, or this instance has an older value, and the group fails
      */
-    void put(Key key, byte @Nullable [] value) {
-        boolean replaces = read(key) != null;
-        if (value != null && succeeds(replaces, () -> set(key, value))) {
+    void put(Key key, byte @Nullable [] value, boolean isChange) {
+        boolean replaces = isChange || read(key) != null;
+        RuntimeException failure = value == null
+                ? null
+                : failureOf(replaces, () -> commit(evictions.outdating(key), key, evictions.nameOf(key), value));
+        if (value != null && failure == null) {
+            return;
+        } else if (replaces && !(failure instanceof HandoverException)) {
+            evictions.evictAll(List.of(key));
             return;
         }
-        if (replaces) {
-            evictions.evictAll(List.of(key));
-        } else {
-            evictions.evictLater(key); // another instance may have stored one
+        evictions.evictLater(key); // another instance may have stored one
+        if (replaces && failure != null) {
+            throw failure;
         }
     }
 
@@ -98,17 +104,6 @@ final class CacheWrites {
         } else {
             evictions.evictLater(key);
         }
-    }
-
-    private void set(Key key, byte[] value) {
-        evictions.beforePut(key);
-        String name = evictions.nameOf(key);
-        if (timeToLive == null) {
-            map.put(name, EntryFormat.entry(key, value));
-        } else {
-            map.put(name, EntryFormat.entry(key, value), timeToLive);
-        }
-        evictions.afterPut(key, name);
     }
 
     private boolean commit(SharedTransaction put, Key key, String name, byte[] value) {
@@ -129,7 +124,7 @@ final class CacheWrites {
      */
     void putDelayed(Seen seen, byte[] value, BooleanSupplier mayReplace) {
         Key key = seen.key();
-        boolean isKnown = succeeds(false, () -> {
+        RuntimeException failure = failureOf(false, () -> {
             if (!commitIfStill(seen, value)) {
                 byte[] other = evictions.peek(key);
                 boolean mayExist = other != null || key instanceof Key.Opaque; // under a key that cannot be read here
@@ -138,7 +133,7 @@ final class CacheWrites {
                 }
             }
         });
-        if (!isKnown) {
+        if (failure != null && mayReplace.getAsBoolean()) {
             evictions.evictLater(key);
         }
     }
@@ -155,24 +150,24 @@ final class CacheWrites {
         return false;
     }
 
-    /** Returns false, and logs why, if the write has failed or was left out. */
-    private boolean succeeds(boolean isUrgent, Runnable write) {
+    /** Returns and logs why the write has failed or was left out; null after its success. */
+    private @Nullable RuntimeException failureOf(boolean isUrgent, Runnable write) {
         HandoverException known = isUrgent ? null : outage;
         if (known != null && !(access.isRecent() && probe.tryAcquire())) {
             log.report(known);
-            return false;
+            return known;
         }
         try {
             write.run();
             access.awaitOwnChanges();
             outage = null;
-            return true;
+            return null;
         } catch (RuntimeException e) {
             if (e instanceof HandoverException ofGroup) {
                 outage = ofGroup;
             }
             log.report(e);
-            return false;
+            return e;
         } finally {
             if (known != null) {
                 probe.release();

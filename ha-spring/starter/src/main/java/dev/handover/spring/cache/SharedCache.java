@@ -4,11 +4,14 @@ import dev.handover.internal.Environment;
 import dev.handover.replication.typed.Codec;
 import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
+import dev.handover.shared.internal.adapters.SharedAccess;
+import dev.handover.spring.cache.CacheEvictions.Seen;
 import dev.handover.spring.internal.cachetypes.DeclaredType;
 import dev.handover.spring.internal.cachetypes.TypedCache;
 import dev.handover.spring.internal.cachetypes.ValueTypes;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,7 +19,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
@@ -24,27 +26,46 @@ import org.springframework.cache.support.SimpleValueWrapper;
 import org.springframework.util.ClassUtils;
 import reactor.core.scheduler.Schedulers;
 
-/** One cache of a {@link SharedCacheManager}, or a view of it for one method. */
+/** One cache of a {@link SharedCacheManager}, or a view of it for one call of a method. */
 final class SharedCache implements TypedCache {
     private static final boolean HAS_REACTOR = isPresent("reactor.core.scheduler.Schedulers");
     private static final boolean HAS_TRANSACTIONS =
             isPresent("org.springframework.transaction.support.TransactionSynchronization");
 
+    /** What a put means. */
+    private enum Put {
+        /** The result of a method after a miss. */
+        FILL,
+        /** The result of a {@code @CachePut}. */
+        CHANGE,
+        UNKNOWN
+    }
+
     /** A value that is being loaded or stored. Callers on this instance share it. */
     private final class Load {
         final CompletableFuture<@Nullable Object> value = environment.newFuture();
+        final Seen seen;
         /** The thread that runs the method, which must not wait for itself; null for a method with a future. */
         final @Nullable Thread loader;
+        /** Whether the value may come from a change, and not from a miss. */
+        final boolean mayReplace;
+        /** Null until the value is being stored. */
+        volatile byte @Nullable [] bytes;
 
-        final CacheEvictions.Seen seen;
-
-        Load(Key id, @Nullable Thread loader) {
-            seen = evictions.see(id);
+        Load(Seen seen, @Nullable Thread loader, boolean mayReplace) {
+            this.seen = seen;
             this.loader = loader;
+            this.mayReplace = mayReplace;
+        }
+
+        /** Returns whether a further caller may take its result without a confirmation. */
+        boolean mayJoin() {
+            return bytes == null && evictions.seeAgain(seen) != null;
         }
     }
 
     private final Environment environment;
+    private final SharedAccess access;
     private final String name;
     private final SharedMap<String, byte[]> map;
     private final Codec<Object> codec;
@@ -54,11 +75,14 @@ final class SharedCache implements TypedCache {
     private final FailureLog badReads;
     /** A put or an eviction removes the load of its key, whose value is then not stored. */
     private final Map<Key, Load> loads;
-    /** Whether a method with a future or a publisher uses this cache. Its puts may come from an event loop. */
-    private final AtomicBoolean asynchronous;
+    /** Whether a method with a future or a publisher uses this object. Its puts may come from an event loop. */
+    private volatile boolean asynchronous;
 
     private final ValueTypes types;
     private final DeclaredType expected;
+    private final Put puts;
+    /** What the copy had at the miss of a view that fills. */
+    private volatile @Nullable Seen missed;
 
     SharedCache(
             Environment environment,
@@ -71,18 +95,21 @@ final class SharedCache implements TypedCache {
         this.name = name;
         this.map = map;
         this.codec = codec;
+        access = shared.internals();
         evictions = new CacheEvictions(environment, shared, name, map, codec);
-        writes = new CacheWrites(environment, name, shared.internals(), map, evictions, timeToLive);
+        writes = new CacheWrites(environment, name, access, map, evictions, timeToLive);
         badKeys = new FailureLog(environment, name, "a call bypasses the cache");
         badReads = new FailureLog(environment, name, "a value cannot be read, which counts as a miss");
         loads = new ConcurrentHashMap<>();
-        asynchronous = new AtomicBoolean();
         types = new ValueTypes();
         expected = DeclaredType.ANY;
+        puts = Put.UNKNOWN;
     }
 
-    private SharedCache(SharedCache cache, DeclaredType expected) {
+    private SharedCache(SharedCache cache, DeclaredType expected, Put puts) {
         this.expected = expected;
+        this.puts = puts;
+        access = cache.access;
         environment = cache.environment;
         name = cache.name;
         map = cache.map;
@@ -92,13 +119,12 @@ final class SharedCache implements TypedCache {
         badKeys = cache.badKeys;
         badReads = cache.badReads;
         loads = cache.loads;
-        asynchronous = cache.asynchronous;
         types = cache.types;
     }
 
     @Override
-    public Cache expecting(DeclaredType type) {
-        return new SharedCache(this, type);
+    public Cache expecting(DeclaredType type, boolean fills) {
+        return new SharedCache(this, type, fills ? Put.FILL : Put.CHANGE);
     }
 
     private static boolean isPresent(String type) {
@@ -182,21 +208,54 @@ final class SharedCache implements TypedCache {
 
     @Override
     public @Nullable ValueWrapper get(Object key) {
-        Key id = keyOf(key);
-        return id == null || id instanceof Key.Text && !id.isStorable() ? null : read(id);
+        return noteMiss(key, read(keyOf(key)));
     }
 
-    private @Nullable ValueWrapper read(Key id) {
+    private @Nullable ValueWrapper noteMiss(Object key, @Nullable ValueWrapper hit) {
+        Key id = hit == null && puts == Put.FILL ? keyToWrite(key) : null;
+        if (id != null && id.isStorable()) {
+            missed = evictions.see(id);
+        }
+        return hit;
+    }
+
+    private @Nullable ValueWrapper read(@Nullable Key id) {
+        return read(id, () -> CompletableFuture.completedFuture(!mustNotWait() && access.awaitConfirmation()))
+                .join();
+    }
+
+    /** Returns the hit or null. It asks for a confirmation only for a value that no lease covers. */
+    private CompletableFuture<@Nullable ValueWrapper> read(
+            @Nullable Key id, Supplier<CompletableFuture<Boolean>> confirmation) {
+        if (id == null || id instanceof Key.Text && !id.isStorable()) {
+            return CompletableFuture.completedFuture(null);
+        }
         CacheTransaction transaction = HAS_TRANSACTIONS ? CacheTransaction.of(writes) : null;
         if (transaction != null && transaction.hasChanged(id)) {
-            return decode(transaction.read(id));
+            return CompletableFuture.completedFuture(decode(transaction.read(id)));
         }
+        byte[] current = loads.containsKey(id) ? null : orMiss(() -> evictions.peekCurrent(id));
+        return current != null || orMiss(() -> unconfirmed(id)) == null
+                ? CompletableFuture.completedFuture(decode(current))
+                : confirmation.get().thenApply(confirmed -> confirmed ? decode(orMiss(() -> unconfirmed(id))) : null);
+    }
+
+    /** Returns the value that is being stored, unless a change has overtaken it, or else that of the copy. */
+    private byte @Nullable [] unconfirmed(Key id) {
         Load load = loads.get(id);
-        if (load != null && load.value.isDone() && !load.value.isCompletedExceptionally()) {
-            return new SimpleValueWrapper(load.value.join());
+        byte[] own = load == null ? null : load.bytes;
+        if (load == null || own == null) {
+            return writes.read(id);
+        } else if (!evictions.isPending(id) && evictions.seeAgain(load.seen) != null) {
+            return own;
         }
+        byte[] stored = writes.read(id);
+        return load.mayReplace && !Arrays.equals(stored, own) ? null : stored;
+    }
+
+    private byte @Nullable [] orMiss(Supplier<byte @Nullable []> lookUp) {
         try {
-            return decode(writes.read(id));
+            return lookUp.get();
         } catch (RuntimeException e) {
             badReads.report(e);
             return null;
@@ -221,7 +280,7 @@ final class SharedCache implements TypedCache {
 
     @Override
     public <T> @Nullable T get(Object key, Callable<T> loader) {
-        ValueWrapper hit = get(key);
+        ValueWrapper hit = read(keyOf(key));
         if (hit != null) {
             return cast(hit.get());
         }
@@ -230,18 +289,18 @@ final class SharedCache implements TypedCache {
             return call(key, loader);
         }
         while (true) {
-            CacheTransaction transaction = transaction();
-            if (transaction != null) { // the value may come from rows that are not committed
+            Load own = new Load(evictions.see(id), Thread.currentThread(), false);
+            if (transaction() != null) { // the value may come from rows that are not committed
                 T value = call(key, loader);
-                transaction.put(id, writes.encoded(() -> encode(value)));
+                fill(own.seen, value);
                 return value;
             }
-            Load own = new Load(id, Thread.currentThread());
             Load other = loads.putIfAbsent(id, own);
             if (other == null) {
-                return load(key, id, loader, own);
-            } else if (other.loader == Thread.currentThread() || mustNotWait()) {
-                return call(key, loader);
+                return load(key, loader, own);
+            } else if (other.loader == Thread.currentThread() || mustNotWait() || !other.mayJoin()) {
+                ValueWrapper present = read(id);
+                return present == null ? call(key, loader) : cast(present.get());
             }
             try {
                 return cast(environment.get(other.value));
@@ -254,23 +313,31 @@ final class SharedCache implements TypedCache {
         }
     }
 
-    private <T> @Nullable T load(Object key, Key id, Callable<T> loader, Load own) {
+    private <T> @Nullable T load(Object key, Callable<T> loader, Load own) {
         try {
-            ValueWrapper present = read(id); // an earlier load may have ended since the miss
-            T value = present == null ? call(key, loader) : cast(present.get());
-            own.value.complete(value);
-            if (present != null) {
-                loads.remove(id, own);
-            } else if (mustNotWait()) {
-                storeLater(id, value, own, false);
-            } else {
-                store(id, writes.encoded(() -> encode(value)), own, false);
-            }
+            ValueWrapper present = read(own.seen.key()); // an earlier load may have ended since the miss
+            T value = present == null ? loaded(own, call(key, loader)) : cast(present.get());
+            end(own, value, null);
             return value;
         } catch (RuntimeException | Error e) {
-            own.value.completeExceptionally(e);
-            loads.remove(id, own);
+            end(own, null, e);
             throw e;
+        }
+    }
+
+    private <T> T loaded(Load own, T value) {
+        storeLater(own, writes.encoded(() -> encode(value)));
+        return value;
+    }
+
+    private void end(Load own, @Nullable Object value, @Nullable Throwable failure) {
+        if (own.bytes == null) {
+            loads.remove(own.seen.key(), own);
+        }
+        if (failure == null) {
+            own.value.complete(value);
+        } else {
+            own.value.completeExceptionally(failure);
         }
     }
 
@@ -284,56 +351,37 @@ final class SharedCache implements TypedCache {
 
     @Override
     public @Nullable CompletableFuture<?> retrieve(Object key) {
-        asynchronous.set(true);
-        ValueWrapper present = get(key);
-        return present == null ? null : CompletableFuture.completedFuture(present);
+        asynchronous = true;
+        CompletableFuture<?> hit = read(keyOf(key), access::confirmation).thenApply(found -> noteMiss(key, found));
+        return hit.isDone() && hit.join() == null ? null : hit;
     }
 
     @Override
-    @SuppressWarnings("unchecked") // Spring's interface leaves the type to the caller
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
-        asynchronous.set(true);
-        ValueWrapper present = get(key);
-        if (present != null) {
-            return (CompletableFuture<T>) CompletableFuture.completedFuture(present.get());
-        }
-        Key id = keyToWrite(key);
+        asynchronous = true;
+        return readOr(keyOf(key), () -> loadOnce(keyToWrite(key), loader));
+    }
+
+    private <T> CompletableFuture<T> readOr(@Nullable Key id, Supplier<CompletableFuture<T>> loader) {
+        return read(id, access::confirmation)
+                .thenCompose(hit -> hit == null ? loader.get() : CompletableFuture.completedFuture(cast(hit.get())));
+    }
+
+    @SuppressWarnings("unchecked") // Spring's interface leaves the type to the caller
+    private <T> CompletableFuture<T> loadOnce(@Nullable Key id, Supplier<CompletableFuture<T>> loader) {
         if (id == null || !id.isStorable()) {
             return loader.get();
         }
-        Load own = new Load(id, null);
+        Load own = new Load(evictions.see(id), null, false);
         Load other = loads.putIfAbsent(id, own);
-        if (other == null) {
-            begin(id, loader, own);
+        if (other != null) {
+            return other.mayJoin() ? (CompletableFuture<T>) other.value : readOr(id, loader);
         }
-        return (CompletableFuture<T>) (other == null ? own : other).value.copy(); // a caller may cancel its own
-    }
-
-    private <T> void begin(Key id, Supplier<CompletableFuture<T>> loader, Load own) {
-        CompletableFuture<T> loading;
-        try {
-            ValueWrapper present = read(id); // an earlier load may have ended since the miss
-            if (present != null) {
-                loads.remove(id, own);
-                own.value.complete(present.get());
-                return;
-            }
-            loading = Objects.requireNonNull(loader.get(), "the loader has returned no future");
-        } catch (RuntimeException | Error e) {
-            loading = CompletableFuture.failedFuture(e);
-        }
-        loading.whenComplete((value, failure) -> {
-            if (failure != null) {
-                loads.remove(id, own);
-                own.value.completeExceptionally(failure);
-                return;
-            }
-            try {
-                storeLater(id, value, own, false);
-            } finally {
-                own.value.complete(value);
-            }
-        });
+        // An earlier load may have ended since the miss.
+        readOr(id, () -> Objects.requireNonNull(loader.get(), "the loader has returned no future")
+                        .thenApply(value -> loaded(own, value)))
+                .whenComplete((value, failure) -> end(own, value, failure));
+        return (CompletableFuture<T>) own.value;
     }
 
     // ---- changes
@@ -341,24 +389,49 @@ final class SharedCache implements TypedCache {
     @Override
     public void put(Object key, @Nullable Object value) {
         Key id = keyToWrite(key);
-        if (id == null) {
+        if (id == null || puts == Put.FILL && !id.isStorable()) {
             return;
         } else if (!id.isStorable()) {
             supersede(id);
             return;
+        } else if (puts == Put.FILL) {
+            Seen miss = missed;
+            fill(miss != null && miss.key().equals(id) ? miss : evictions.see(id), value);
+            return;
         }
+        byte[] bytes = writes.encoded(() -> encode(value));
         CacheTransaction transaction = transaction();
         if (transaction != null) {
             loads.remove(id);
-            transaction.put(id, writes.encoded(() -> encode(value)));
-        } else if (mustNotWait() || asynchronous.get() && writes.read(id) == null && !loads.containsKey(id)) {
-            Load own = new Load(id, null);
+            transaction.put(id, bytes);
+        } else if (mustNotWait() || asynchronous && writes.read(id) == null && !loads.containsKey(id)) {
+            Load own = new Load(evictions.see(id), null, true);
             own.value.complete(value);
             loads.put(id, own);
-            storeLater(id, value, own, true);
+            storeLater(own, bytes);
         } else {
             loads.remove(id);
-            writes.put(id, writes.encoded(() -> encode(value)));
+            writes.put(id, bytes, puts == Put.CHANGE);
+        }
+    }
+
+    /** Stores the value of a miss in the background, unless its key is written or evicted first. */
+    private void fill(Seen miss, @Nullable Object value) {
+        byte[] bytes = writes.encoded(() -> encode(value));
+        CacheTransaction transaction = transaction();
+        Runnable store = () -> {
+            Load own = new Load(miss, null, false);
+            own.value.complete(value);
+            if (loads.putIfAbsent(miss.key(), own) == null) {
+                storeLater(own, bytes);
+            }
+        };
+        if (transaction == null) {
+            store.run();
+        } else if (transaction.hasChanged(miss.key())) {
+            transaction.put(miss.key(), bytes);
+        } else if (bytes != null) {
+            transaction.fill(miss, bytes, store);
         }
     }
 
@@ -375,25 +448,30 @@ final class SharedCache implements TypedCache {
         }
     }
 
-    /** @param mayReplace whether the value may come from a change, and not from a miss */
-    private void storeLater(Key id, @Nullable Object value, Load load, boolean mayReplace) {
-        byte[] bytes = writes.encoded(() -> encode(value));
-        if (bytes == null || !writes.later(bytes, () -> store(id, bytes, load, mayReplace))) {
-            if (mayReplace) {
-                evictions.evictLater(id);
+    private void storeLater(Load load, byte @Nullable [] bytes) {
+        load.bytes = bytes;
+        if (bytes == null || !writes.later(bytes, () -> store(load, bytes))) {
+            if (load.mayReplace) {
+                evictions.evictLater(load.seen.key());
             }
-            loads.remove(id, load);
+            loads.remove(load.seen.key(), load);
         }
     }
 
-    private void store(Key id, byte @Nullable [] value, Load load, boolean mayReplace) {
+    private void store(Load load, byte[] value) {
+        Key id = load.seen.key();
         try {
-            if (value != null && loads.get(id) == load) {
-                writes.putDelayed(load.seen, value, () -> mayReplace && loads.get(id) == load);
+            if (loads.get(id) == load) {
+                writes.putDelayed(load.seen, value, () -> load.mayReplace && loads.get(id) == load);
             }
         } finally {
             loads.remove(id, load);
         }
+    }
+
+    /** Returns whether no value is being loaded or stored. */
+    boolean isIdle() {
+        return loads.isEmpty();
     }
 
     @Override

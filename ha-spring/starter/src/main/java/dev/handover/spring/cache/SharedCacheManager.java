@@ -21,7 +21,7 @@ import org.springframework.cache.CacheManager;
 
 /**
  * Keeps Spring's caches in {@linkplain SharedState#cache caches of a shared state}, so that a put or an eviction
- * reaches all instances. Reads come from this instance's copy. With {@code handover.cache.enabled=true}, this is a bean
+ * reaches all instances. Hits come from this instance's copy. With {@code handover.cache.enabled=true}, this is a bean
  * that uses Java serialization. Declare your own for another codec or group:
  *
  * <pre>{@code
@@ -30,9 +30,10 @@ import org.springframework.cache.CacheManager;
  * }</pre>
  *
  * <p>A value that cannot be read or stored is a miss, and is logged at most once a minute for each cache. A put that
- * fails evicts the older value. If this instance has one and cannot remove it, the put throws. So do {@code evict},
- * {@code clear} and {@code putIfAbsent} if they fail. A failed eviction is repeated in the background. An instance that
- * is cut off for five seconds finds nothing. Null values are cached. Any thread.
+ * fails evicts the older value. If the group fails, it throws for a {@code @CachePut}, and if this instance has an
+ * older value. So do {@code evict}, {@code clear} and {@code putIfAbsent}. A failed eviction is repeated in the
+ * background. A hit needs a read lease, or the leader's confirmation within 100 ms, so an instance that is cut off finds
+ * nothing. Null values are cached. Any thread.
  *
  * <p>In one of Spring's transactions that can write, values are stored after the commit, and evictions are repeated
  * then. {@code putIfAbsent} takes effect at once.
@@ -41,8 +42,8 @@ import org.springframework.cache.CacheManager;
  * If the codec cannot restore it, calls with it bypass the cache, and {@code putIfAbsent} throws an {@link
  * IllegalArgumentException}.
  *
- * <p>Methods that return a future or a publisher do not wait for the put after a miss. On Reactor's non-blocking
- * threads, only {@code putIfAbsent} waits. The bean of the starter respects {@code spring.cache.cache-names}.
+ * <p>A {@code @Cacheable} method does not wait for the put after a miss. On Reactor's non-blocking threads, only {@code
+ * putIfAbsent} waits. The bean of the starter respects {@code spring.cache.cache-names}.
  */
 public final class SharedCacheManager implements CacheManager {
     private static final Logger LOG = Loggers.of(SharedCacheManager.class);

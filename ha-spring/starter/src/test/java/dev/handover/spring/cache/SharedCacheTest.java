@@ -8,11 +8,14 @@ import dev.handover.Await;
 import dev.handover.HandoverException;
 import dev.handover.TestEnvironment;
 import dev.handover.internal.Environment;
+import dev.handover.replication.HaNode;
 import dev.handover.replication.Simulated;
 import dev.handover.replication.StateMachine;
+import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
 import dev.handover.spring.cache.KeyStyles.Entity;
 import dev.handover.spring.cache.KeyStyles.Pair;
+import dev.handover.spring.internal.cachetypes.DeclaredType;
 import dev.handover.spring.internal.serialization.FilteredSerialization;
 import dev.handover.testkit.InMemoryCluster;
 import dev.handover.testkit.SimulatedClusters;
@@ -57,7 +60,16 @@ class SharedCacheTest {
 
     @BeforeEach
     void start() {
-        cluster = SimulatedClusters.start(3, SharedState::stateMachine);
+        start(builder -> {});
+    }
+
+    private void restartWithLeases() {
+        cluster.close();
+        start(builder -> builder.readLeases(Duration.ofMillis(200)).followerReadLeases(true));
+    }
+
+    private void start(Consumer<HaNode.Builder> settings) {
+        cluster = SimulatedClusters.start(3, SharedState::stateMachine, settings);
         cache = manager("node-2", "!java.io.File").getCache("c");
         other = manager("node-3").getCache("c");
         cache.clear(); // waits until the instance is in sync
@@ -159,7 +171,6 @@ class SharedCacheTest {
         cache.put(5, "kept");
         cluster.isolate("node-2");
 
-        assertThat(cache.get(1, String.class)).isEqualTo("older");
         assertThatThrownBy(() -> cache.put(1, "newer")).isInstanceOf(HandoverException.class);
         assertThatThrownBy(() -> cache.evict(2)).isInstanceOf(HandoverException.class);
         long began = environment.nanoTime();
@@ -177,16 +188,121 @@ class SharedCacheTest {
     }
 
     @Test
-    void shouldFindNothingAfterFiveSecondsWithoutTheLeaderButAfterAnyIdleTime() throws Exception {
+    void shouldFindNothingWithoutTheLeaderButAfterAnyIdleTime() throws Exception {
         cache.put(1, "older");
         cluster.sleep(Duration.ofMinutes(1));
         assertThat(cache.get(1, String.class)).isEqualTo("older");
+        assertThat(Await.get(cache.retrieve(1))).isNotNull();
 
         cluster.isolate("node-2");
-        other.evict(1);
-        cluster.sleep(Duration.ofSeconds(5));
+        assertThat(cache.get(2, () -> "not stored yet")).isNotNull();
+        List.of(1, 2).forEach(other::evict);
 
-        assertThat(cache.get(1)).isNull();
+        long began = environment.nanoTime();
+        CompletableFuture<?> later = cache.retrieve(1);
+        assertThat(since(began)).isLessThan(Duration.ofMillis(1));
+        assertThat(Await.get(later)).isNull();
+        for (int key : List.of(1, 2, 1, 2)) {
+            assertThat(cache.get(key)).isNull();
+            assertThat(cache.get(key, () -> "new")).isEqualTo("new");
+        }
+        assertThat(since(began)).isLessThan(Duration.ofMillis(110));
+    }
+
+    private Duration since(long nanos) {
+        return Duration.ofNanos(environment.nanoTime() - nanos);
+    }
+
+    @Test
+    void shouldHitWithoutAMessageWhileALeaseLasts() throws Exception {
+        restartWithLeases();
+        List<Object> keys = List.of(1, new Pair(1, 2));
+        keys.forEach(key -> cache.put(key, "older"));
+        cluster.sleep(Duration.ofMinutes(1));
+        cluster.isolate("node-2");
+
+        long began = environment.nanoTime();
+        assertThat(keys)
+                .allMatch(key -> cache.get(key) != null && cache.retrieve(key).isDone());
+        assertThat(since(began)).isLessThan(Duration.ofNanos(100_000));
+        keys.forEach(other::evict);
+        assertThat(keys).allMatch(key -> cache.get(key) == null);
+    }
+
+    /** Returns the cache of one call of a {@code @Cacheable} method, after its miss. */
+    private Cache afterMiss(Object key) {
+        Cache view = ((SharedCache) cache).expecting(DeclaredType.ANY, true);
+        assertThat(view.get(key)).isNull();
+        return view;
+    }
+
+    private static Cache changing(Cache cache) {
+        return ((SharedCache) cache).expecting(DeclaredType.ANY, false);
+    }
+
+    @Test
+    void shouldFillWithoutWaitingAndKeepOtherEntriesIfFillsFail() throws Exception {
+        cache.put("kept", "value");
+        cluster.isolate("node-2");
+        TransactionTemplate transactions = transactions();
+
+        long began = environment.nanoTime();
+        afterMiss("plain").put("plain", "loaded");
+        assertThat(cache.get("sync", () -> "loaded")).isEqualTo("loaded");
+        transactions.executeWithoutResult(transaction -> afterMiss("in").put("in", "loaded"));
+        assertThat(since(began)).isLessThan(Duration.ofMillis(1));
+        for (int key = 0; key < CacheEvictions.MAX_PENDING * 5 / 2; key++) {
+            afterMiss(key).put(key, "loaded");
+            if (key % 1000 == 0) {
+                cluster.sleep(Duration.ofSeconds(1));
+            }
+        }
+        cluster.heal();
+        cluster.awaitInSync();
+        cluster.sleep(Duration.ofSeconds(2));
+
+        assertThat(cache.get("kept", String.class)).isEqualTo("value");
+        afterMiss("later").put("later", "loaded");
+        assertThat(cache.get("later", String.class)).isEqualTo("loaded");
+        settle();
+        assertThat(other.get("later", String.class)).isEqualTo("loaded");
+    }
+
+    @Test
+    void shouldNotLetAFillUndoAChangeAfterItsMiss() throws Exception {
+        for (Object key : List.of("text", new Pair(1, 2))) {
+            for (Cache changer : List.of(cache, other)) {
+                List<Runnable> changes = List.of(
+                        () -> changer.evict(key),
+                        changer::clear,
+                        () -> changing(changer).put(key, "newer"),
+                        () -> { // as if it had expired
+                            changing(changer).put(key, "newer");
+                            ((SharedMap<?, ?>) changer.getNativeCache()).clear();
+                        });
+                for (Runnable change : changes) {
+                    cache.evict(key);
+                    Cache call = afterMiss(key);
+                    change.run();
+                    call.put(key, "older");
+                    assertThat(cache.get(key, String.class)).isNotEqualTo("older");
+                    settle();
+                    assertThat(other.get(key, String.class)).isNotEqualTo("older");
+                }
+            }
+        }
+    }
+
+    @Test
+    void shouldRefuseAChangeAfterOneTimeOut() {
+        cluster.isolate("node-2");
+        long began = environment.nanoTime();
+        assertThatThrownBy(() -> cache.evict(1)).isInstanceOf(HandoverException.class);
+        Duration timeout = since(began);
+
+        assertThatThrownBy(() -> changing(cache).put(2, "newer")).isInstanceOf(HandoverException.class);
+
+        assertThat(since(began)).isLessThan(timeout.multipliedBy(5).dividedBy(2));
     }
 
     @Test
@@ -427,7 +543,9 @@ class SharedCacheTest {
 
     @Test
     void shouldNeverWaitOnAnEventLoop() throws Exception {
-        List.of(1, 2).forEach(key -> cache.put(key, "older"));
+        restartWithLeases();
+        List.of(1, 2, 4).forEach(key -> cache.put(key, "older"));
+        settle();
         Thread caller = Thread.currentThread();
         AtomicBoolean isEventLoop = new AtomicBoolean(true);
         Schedulers.registerNonBlockingThreadPredicate(thread -> isEventLoop.get() && thread == caller);
@@ -436,9 +554,12 @@ class SharedCacheTest {
             cache.put(1, "newer");
             cache.evict(2);
             assertThat(cache.get(3, () -> "loaded")).isEqualTo("loaded");
-            assertThat(cache.get(1, String.class)).isEqualTo("newer");
+            assertThat(cache.get(1)).as("the put is not confirmed yet").isNull();
             assertThat(cache.get(2)).isNull();
+            assertThat(cache.get(4, String.class)).isEqualTo("older");
+            CompletableFuture<?> confirmed = cache.retrieve(1);
             assertThat(Duration.ofNanos(environment.nanoTime() - began)).isLessThan(Duration.ofNanos(100_000));
+            assertThat(((Cache.ValueWrapper) Await.get(confirmed)).get()).isEqualTo("newer");
             settle();
             assertThat(other.get(1, String.class) + other.get(3, String.class)).isEqualTo("newerloaded");
             assertThat(other.get(2)).isNull();
@@ -574,12 +695,13 @@ class SharedCacheTest {
         cache.put(2, null);
 
         assertThat(List.of(first, second)).allSatisfy(one -> assertThat(one).isCompletedWithValue("loaded"));
-        assertThat(((Cache.ValueWrapper) cache.retrieve(2).join()).get()).isNull();
+        CompletableFuture<?> stored = cache.retrieve(2);
         assertThat(cache.retrieve(3, () -> CompletableFuture.failedFuture(new IOException("down"))))
                 .isCompletedExceptionally();
         assertThat(cache.retrieve(3, () -> CompletableFuture.completedFuture("again")))
                 .isCompletedWithValue("again");
         assertThat(Duration.ofNanos(environment.nanoTime() - began)).isLessThan(Duration.ofMillis(1));
+        assertThat(((Cache.ValueWrapper) Await.get(stored)).get()).isNull();
         settle();
         assertThat(other.get(1, String.class)).isEqualTo("loaded");
         assertThat(other.get(2)).isNotNull();

@@ -3,6 +3,7 @@ package dev.handover.spring.cache;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.Await;
 import dev.handover.FreePort;
 import dev.handover.NodeId;
 import dev.handover.Repetitions;
@@ -56,7 +57,9 @@ class TwoProcessesTest {
 
         String answer(String line) {
             shared.transaction().get(shared.map("any"), "any"); // brings the whole copy up to date, not only a key
-            return call(cache, line);
+            String answer = call(cache, line);
+            Await.until("the fill is stored", ((SharedCache) cache)::isIdle); // or the two processes would race
+            return answer;
         }
 
         @Override

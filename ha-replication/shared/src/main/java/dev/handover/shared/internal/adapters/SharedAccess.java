@@ -4,10 +4,11 @@ import dev.handover.Registration;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedTransaction;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The inside of one shared state. Any thread. No method waits, except {@link #awaitOwnChanges}. */
+/** The inside of one shared state. Any thread. Only the methods named {@code await...} wait. */
 public interface SharedAccess {
     /** Returns the log, which has the time and the environment of the state. */
     ReplicatedLog log();
@@ -59,8 +60,17 @@ public interface SharedAccess {
      */
     Runnable follow(SharedMap<String, ?> map, Changes changes);
 
-    /** Returns whether the copy is recent enough for the reads of caches. */
+    /** Returns whether the leader has confirmed the copy in the last five seconds. */
     boolean isRecent();
+
+    /** Returns whether an entry of a cache that is read after this call may be returned without a confirmation. */
+    boolean isCurrent(SharedMap<String, ?> cache, String key);
+
+    /** Returns whether the leader has confirmed within 100 ms that the copy has all acknowledged changes. */
+    boolean awaitConfirmation();
+
+    /** Does the same with a future, whose stages may block. */
+    CompletableFuture<Boolean> confirmation();
 
     /** Waits until the copy has all changes that were acknowledged to this instance. */
     void awaitOwnChanges();

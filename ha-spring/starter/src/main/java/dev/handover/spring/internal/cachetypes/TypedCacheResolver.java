@@ -13,11 +13,12 @@ import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.cache.interceptor.CacheOperationInvocationContext;
 import org.springframework.cache.interceptor.CacheResolver;
+import org.springframework.cache.interceptor.CacheableOperation;
 import org.springframework.core.MethodClassKey;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
 
-/** Passes the result type of each cached method to its caches, which Spring does not do. */
+/** Passes the result type and annotation of each cached method to its caches, which Spring does not do. */
 final class TypedCacheResolver implements CacheResolver {
     private final CacheResolver resolver;
     private final Map<MethodClassKey, DeclaredType> types = new ConcurrentHashMap<>();
@@ -40,7 +41,8 @@ final class TypedCacheResolver implements CacheResolver {
         DeclaredType type = types.computeIfAbsent(
                 new MethodClassKey(call.getMethod(), target), first -> stored(call.getMethod(), target));
         List<Cache> caches = new ArrayList<>(resolver.resolveCaches(call));
-        caches.replaceAll(cache -> cache instanceof TypedCache typed ? typed.expecting(type) : cache);
+        boolean fills = call.getOperation() instanceof CacheableOperation;
+        caches.replaceAll(cache -> cache instanceof TypedCache typed ? typed.expecting(type, fills) : cache);
         return caches;
     }
 
