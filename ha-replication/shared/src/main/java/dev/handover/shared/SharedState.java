@@ -6,6 +6,7 @@ import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
+import dev.handover.replication.internal.OwnCopy;
 import dev.handover.replication.internal.RestoreCleanup;
 import dev.handover.replication.typed.Codec;
 import dev.handover.shared.internal.adapters.SharedAccess;
@@ -105,7 +106,8 @@ public final class SharedState {
     }
 
     /** Returns the only shared state of this replica, so that its process has one identity. */
-    private static SharedState only(ReplicatedLog log, SharedMachine machine, HeapBudget budget) {
+    private static SharedState only(ReplicatedLog given, SharedMachine machine, HeapBudget budget) {
+        ReplicatedLog log = given instanceof OwnCopy own ? own.direct(ReplicatedLog.class) : given;
         synchronized (machine) {
             if (machine.front() instanceof Front known) {
                 if (known.state.log() == log) {

@@ -16,8 +16,8 @@
  *   key takes up to three times its size in a command.
  * - The leader sends each commit index at once, so that followers read their own writes and get locks without delay.
  * - An instance uses one session, so a call with an unknown outcome never takes effect after a later one.
- * - Futures of `async()` complete on a pool of their own, so a stage that blocks cannot stall the group. A contended
- *   `compute` continues as a blocking call on a second pool, for 16 keys at a time.
+ * - Futures of `async()` complete on the stage threads, so a stage that blocks cannot stall the group. A contended
+ *   `compute` continues as a blocking call on its own pool, for 16 keys at a time.
  *
  * Time (`SteadyClock`):
  *

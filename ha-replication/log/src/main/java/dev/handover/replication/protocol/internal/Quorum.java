@@ -84,11 +84,6 @@ final class Quorum {
         return serving;
     }
 
-    /** L1: returns whether commits wait for the table or for the store lease, but not for long yet. */
-    boolean isStalledByDatabase() {
-        return serving && through.hasSentRecently() && (through.commitLimit() < state.log.lastIndex() || awaitsStore());
-    }
-
     long barrierIndex() {
         return barrierIndex;
     }

@@ -14,9 +14,6 @@ import java.util.List;
 final class WriteThrough {
     private static final long BATCH_BYTES = 192 << 10;
 
-    /** O2: a batch that takes longer shows a fault, and a transfer is then the remedy (L5). */
-    private static final long STALL_NANOS = 3_000_000_000L;
-
     private final ReplicaState state;
 
     /** The epoch in which this leader writes through; 0 if it does not. */
@@ -24,7 +21,6 @@ final class WriteThrough {
 
     private boolean hasShortLease;
     private long sentIndex;
-    private long sentNanos;
     private long storedIndex;
 
     WriteThrough(ReplicaState state) {
@@ -71,13 +67,7 @@ final class WriteThrough {
             List<LogEntry> entries = state.log.entries(sentIndex + 1, state.log.lastIndex(), BATCH_BYTES);
             state.effects.add(new Effect.WriteThrough(epoch, state.log.epochAt(sentIndex), entries));
             sentIndex += entries.size();
-            sentNanos = state.now;
         }
-    }
-
-    /** Returns whether the last batch was sent so recently that a wait for it may be only a stall. */
-    boolean hasSentRecently() {
-        return isOn() && state.now - sentNanos < STALL_NANOS;
     }
 
     void stored(Event.WrittenThrough batch) {
