@@ -177,10 +177,14 @@ final class MapCodec<K, V> {
         }
     }
 
-    /** Decodes a value that is about to be changed. */
     Revision<V> revise(String key, byte[] value) {
+        return revise(key, value, null);
+    }
+
+    /** Decodes a value that is about to be changed, see {@link Codec#revise}. */
+    Revision<V> revise(String key, byte[] value, @Nullable V expected) {
         try {
-            return values.revise(own(value));
+            return values.revise(own(value), expected);
         } catch (Exception e) {
             throw unreadable(key, e);
         }
@@ -197,11 +201,17 @@ final class MapCodec<K, V> {
                 cause);
     }
 
-    /** Returns the bytes of an encoded value as the successor of another one. */
-    byte[] succeeding(String key, byte[] value, Revision<V> before) {
-        return before.encoder() == null
-                ? value
-                : encode(key, decode(key, value), before).clone();
+    /**
+     * Returns the bytes of a value as the successor of another one.
+     *
+     * @param encoded the value as it was given; this counts if the application has modified the value since
+     */
+    byte[] succeeding(String key, V value, byte[] encoded, Revision<V> before) {
+        if (before.encoder() == null) {
+            return encoded;
+        }
+        V given = Arrays.equals(encoded, encode(key, value)) ? value : decode(key, encoded);
+        return encode(key, given, before).clone();
     }
 
     @Nullable

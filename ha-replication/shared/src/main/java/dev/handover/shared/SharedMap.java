@@ -334,9 +334,9 @@ public final class SharedMap<K, V> {
         Objects.requireNonNull(expected, "expected");
         byte[] bytes = codec.encode(key, value);
         return present -> {
-            Revision<V> before = present == null ? null : codec.revise(key, present.value());
+            Revision<V> before = present == null ? null : codec.revise(key, present.value(), expected);
             return present != null && before != null && codec.matches(key, expected, before.value(), present)
-                    ? new Update<>(codec.succeeding(key, bytes, before), liveMillis, true)
+                    ? new Update<>(codec.succeeding(key, value, bytes, before), liveMillis, true)
                     : Update.none(present, false);
         };
     }

@@ -12,6 +12,7 @@ import dev.handover.shared.SharedContent.Entry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -52,24 +53,30 @@ public final class SharedTransaction {
     private final Map<Key, Batch.Change> writes = new LinkedHashMap<>();
     private final List<Batch.Add> additions = new ArrayList<>();
     /** The values that {@link #get} has returned. A {@link #put} with the same codec continues them. */
-    private final Map<List<Object>, Revision<?>> reads = new HashMap<>();
-    /** The codec of each new value that has not taken over anything of the old one. */
-    private final Map<Key, Codec<?>> plainPuts = new HashMap<>();
+    private final Map<Key, Map<Codec<?>, Revision<?>>> reads = new HashMap<>();
+    /** The new values that have not taken over anything of the old ones. */
+    private final Map<Key, PlainPut> plainPuts = new HashMap<>();
+    /** A new value for one of these keys continues nothing. */
+    private final Set<Key> removed = new HashSet<>();
     /** The state that {@link #get} reads. */
     private @Nullable Reading snapshot;
 
     private boolean ended;
 
+    private record PlainPut(Codec<?> codec, Object value) {}
+
     /** A condition on a value. Only the caller has the codec, so it is sent as the version of a matching entry. */
     private record Comparison<V>(Key key, MapCodec<?, V> codec, V expected) {
         /** Returns whether the entry matches. A new value for it then becomes its successor. */
-        boolean holds(Entry entry, Map<Key, Batch.Change> changes, Map<Key, Codec<?>> plainPuts) {
-            Revision<V> before = codec.revise(key.key(), entry.value());
+        boolean holds(Entry entry, Map<Key, Batch.Change> changes, Map<Key, PlainPut> plainPuts) {
+            Revision<V> before = codec.revise(key.key(), entry.value(), expected);
             if (!codec.matches(key.key(), expected, before.value(), entry)) {
                 return false;
             }
-            if (plainPuts.get(key) == codec.values() && changes.get(key) instanceof Batch.Put put) {
-                byte[] bytes = codec.succeeding(key.key(), put.value(), before);
+            PlainPut plain = plainPuts.get(key);
+            if (plain != null && plain.codec == codec.values() && changes.get(key) instanceof Batch.Put put) {
+                @SuppressWarnings("unchecked") // this codec has encoded it
+                byte[] bytes = codec.succeeding(key.key(), (V) plain.value, put.value(), before);
                 changes.put(key, new Batch.Put(key.map(), key.key(), put.liveMillis(), bytes));
             }
             return true;
@@ -134,7 +141,7 @@ public final class SharedTransaction {
 
     private <V> V read(SharedMap<?, V> map, Key key, byte[] bytes) {
         Revision<V> revision = map.codec().revise(key.key(), bytes);
-        reads.put(List.of(key, map.codec().values()), revision);
+        reads.computeIfAbsent(key, any -> new HashMap<>()).put(map.codec().values(), revision);
         return revision.value();
     }
 
@@ -151,12 +158,13 @@ public final class SharedTransaction {
     private <K, V> SharedTransaction put(SharedMap<K, V> map, K key, V value, long liveMillis) {
         Key stored = key(map, key);
         @SuppressWarnings("unchecked") // this codec has decoded it
-        Revision<V> before = (Revision<V>) reads.get(List.of(stored, map.codec().values()));
+        Revision<V> before = (Revision<V>)
+                reads.getOrDefault(stored, Map.of()).get(map.codec().values());
         byte[] bytes = map.codec().encode(stored.key(), value, before).clone(); // a codec may reuse its array
         writes.put(stored, new Batch.Put(stored.map(), stored.key(), liveMillis, bytes));
         plainPuts.remove(stored);
-        if (before == null || before.encoder() == null) {
-            plainPuts.put(stored, map.codec().values());
+        if ((before == null || before.encoder() == null) && !removed.contains(stored)) {
+            plainPuts.put(stored, new PlainPut(map.codec().values(), value));
         }
         return this;
     }
@@ -165,6 +173,8 @@ public final class SharedTransaction {
     public <K> SharedTransaction remove(SharedMap<K, ?> map, K key) {
         Key stored = key(map, key);
         writes.put(stored, new Batch.Remove(stored.map(), stored.key()));
+        removed.add(stored);
+        reads.remove(stored);
         return this;
     }
 

@@ -81,8 +81,11 @@ public interface Codec<T extends @Nullable Object> {
     /**
      * Decodes a value that is about to be changed, for example by a shared map's {@code compute}. Override it to keep
      * what only a newer release can read.
+     *
+     * @param expected the caller's own copy of the value, whose parts the new value may contain; null if there is none.
+     *     The encoder is used only if this copy matches the decoded value
      */
-    default Revision<T> revise(byte[] bytes) throws IOException {
+    default Revision<T> revise(byte[] bytes, @Nullable T expected) throws IOException {
         return new Revision<>(decode(bytes), null);
     }
 

@@ -143,7 +143,7 @@ public final class JacksonCodec<T> implements Codec<T> {
      * of a list or set keeps them if it is the same instance, or the only one with its unchanged content.
      */
     @Override
-    public Revision<T> revise(byte[] bytes) {
+    public Revision<T> revise(byte[] bytes, @Nullable T expected) {
         Format stored = formatOf(bytes);
         long count = stored.unknown().count();
         T plainValue = decode(bytes);
@@ -154,7 +154,8 @@ public final class JacksonCodec<T> implements Codec<T> {
         T value = formats.collecting(stored)
                 .withAttribute(UnknownFields.Found.class, found)
                 .readValue(bytes);
-        KeptFields kept = new KeptFields(stored.writer(), value, found);
+        KeptFields decoded = KeptFields.of(stored.writer(), value, found);
+        KeptFields kept = expected == null ? decoded : decoded.movedTo(stored.writer(), expected);
         // A marked value stays marked, because an unknown field may need the exact format.
         return new Revision<>(
                 value, next -> encode(next, stored, format -> format.marked(kept.write(format.writer(), next))));

@@ -22,10 +22,13 @@ import tools.jackson.databind.util.TokenBuffer;
  * continues, which is the first of these:
  *
  * <ol>
- *   <li>the same instance, wherever it is now;
+ *   <li>the same instance, wherever it is now, if it was in one place only;
  *   <li>the object of the same class that was in its place, unless that is still in use elsewhere. A place is a
  *       property or the key of a map. An index is none, so elements of lists and sets must have the same content.
  * </ol>
+ *
+ * <p>Kept fields come first in their object. If a newer release has renamed a field and reads the old name as an alias,
+ * the last one counts, which is the one that this release has written.
  */
 final class KeptFields {
     /** A value as it is written: its JSON, and the object behind each JSON object. */
@@ -37,31 +40,44 @@ final class KeptFields {
         }
     }
 
-    private final Found found;
     private final Layout before;
-    private final Map<Object, JsonPointer> places = new IdentityHashMap<>();
+    private final Map<JsonPointer, Map<String, TokenBuffer>> kept;
+    /** The place of each old object; null if it has several. */
+    private final Map<Object, @Nullable JsonPointer> places = new IdentityHashMap<>();
+
+    private KeptFields(Layout before, Map<JsonPointer, Map<String, TokenBuffer>> kept) {
+        this.before = before;
+        this.kept = kept;
+        before.objects.forEach((place, object) -> places.put(object, places.containsKey(object) ? null : place));
+    }
 
     /** Remembers the value at once, because the application may modify it. */
-    KeptFields(ObjectWriter writer, Object value, Found found) {
-        this.found = found;
-        before = Layout.of(writer, value);
-        before.objects.forEach((place, object) -> places.put(object, place));
+    static KeptFields of(ObjectWriter writer, Object value, Found found) {
+        KeptFields fields = new KeptFields(Layout.of(writer, value), new HashMap<>());
+        fields.before.objects.forEach((place, object) -> fields.kept.put(place, found.fieldsOf(object)));
+        return fields;
+    }
+
+    /** Returns the same fields as those of the objects of another value. */
+    KeptFields movedTo(ObjectWriter writer, Object value) {
+        Pairing pairing = new Pairing(Layout.of(writer, value));
+        pairing.pair(JsonPointer.empty(), JsonPointer.empty());
+        return new KeptFields(pairing.after, pairing.fields);
     }
 
     /** Returns the JSON of the successor. */
     byte[] write(ObjectWriter writer, Object value) {
-        Pairing pairing = new Pairing(Layout.of(writer, value));
-        pairing.pair(JsonPointer.empty(), JsonPointer.empty());
-        return write(writer, value, new HashMap<>(), (place, out) -> pairing.fields
+        KeptFields next = movedTo(writer, value);
+        return write(writer, value, new HashMap<>(), (place, out) -> next.kept
                 .getOrDefault(place, Map.of())
                 .forEach((name, content) -> {
-                    if (!pairing.after.json.at(place).has(name)) {
+                    if (!next.before.json.at(place).has(name)) {
                         content.serialize(out.writeName(name));
                     }
                 }));
     }
 
-    /** Writes a value, notes its objects, and calls the action before the end of each JSON object. */
+    /** Writes a value, notes its objects, and calls the action at the start of each JSON object. */
     private static byte[] write(
             ObjectWriter writer,
             Object value,
@@ -72,23 +88,15 @@ final class KeptFields {
             @Override
             public JsonGenerator writeStartObject(Object object) {
                 super.writeStartObject(object);
-                objects.put(place(), object);
+                JsonPointer place = streamWriteContext().getParent().pathAsPointer();
+                objects.put(place, object);
+                action.accept(place, delegate);
                 return this;
             }
 
             @Override
             public JsonGenerator writeStartObject(Object object, int size) {
                 return writeStartObject(object);
-            }
-
-            private JsonPointer place() {
-                return streamWriteContext().getParent().pathAsPointer();
-            }
-
-            @Override
-            public JsonGenerator writeEndObject() {
-                action.accept(place(), delegate);
-                return super.writeEndObject();
             }
         }) {
             writer.writeValue(out, value);
@@ -112,7 +120,7 @@ final class KeptFields {
             JsonNode json = after.json.at(place);
             JsonPointer old = json.isObject() ? continued(after.objects.get(place), candidate) : candidate;
             if (json.isObject() && old != null) {
-                fields.put(place, found.fieldsOf(before.objects.get(old)));
+                fields.put(place, kept.getOrDefault(old, Map.of()));
             }
             for (String name : json.propertyNames()) {
                 pair(place.appendProperty(name), old == null ? null : old.appendProperty(name));
@@ -126,12 +134,11 @@ final class KeptFields {
             Object old = before.objects.get(candidate);
             if (object == null ? old == null : object instanceof Map && old instanceof Map) {
                 return candidate; // a wrapper with the name of a type, or a map, whose implementation may differ
-            } else if (object != null && places.containsKey(object)) {
+            } else if (places.get(object) != null) {
                 return places.get(object);
             }
-            return object != null && old != null && old.getClass() == object.getClass() && !inUse.containsKey(old)
-                    ? candidate
-                    : null;
+            boolean hasMoved = places.get(old) != null && inUse.containsKey(old);
+            return object != null && old != null && old.getClass() == object.getClass() && !hasMoved ? candidate : null;
         }
 
         private void pairElements(JsonPointer place, JsonNode array, @Nullable JsonPointer old) {

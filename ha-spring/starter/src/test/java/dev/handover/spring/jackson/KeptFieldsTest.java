@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -41,7 +43,7 @@ class KeptFieldsTest {
 
     private static <T> byte[] changed(Class<T> type, byte[] stored, UnaryOperator<T> change) {
         JacksonCodec<T> codec = JacksonCodec.of(type);
-        Codec.Revision<T> revision = codec.revise(stored);
+        Codec.Revision<T> revision = codec.revise(stored, null);
         T next = change.apply(revision.value());
         return revision.encoder() == null
                 ? codec.encode(next)
@@ -99,11 +101,93 @@ class KeptFieldsTest {
         }
     }
 
+    private static void withShared(Consumer<SharedState> test) {
+        try (InMemoryCluster<StateMachine> cluster = InMemoryCluster.start(1, SharedState::stateMachine)) {
+            test.accept(SharedState.of(cluster.log("node-1"), cluster.stateMachine("node-1")));
+        }
+    }
+
+    @Test
+    void shouldNotReviveTheFieldsOfARemovedEntry() {
+        withShared(shared -> {
+            SharedMap<String, Flagged> newer = shared.map("m", JacksonCodec.of(Flagged.class));
+            SharedMap<String, Count> older = shared.map("m", JacksonCodec.of(Count.class));
+            List<Consumer<SharedTransaction>> reads =
+                    List.of(tx -> tx.get(older, "k"), tx -> tx.ifEquals(older, "k", new Count(1)));
+            for (Consumer<SharedTransaction> read : reads) {
+                newer.put("k", new Flagged(1, true));
+                SharedTransaction transaction = shared.transaction();
+                read.accept(transaction);
+                transaction.remove(older, "k").put(older, "k", new Count(2)).commit();
+                assertThat(newer.get("k")).isEqualTo(new Flagged(2, false));
+            }
+        });
+    }
+
+    record FlaggedPair(Flagged a, Flagged b) {}
+
+    @Test
+    void shouldFollowTheObjectsOfAnExpectedValue() {
+        withShared(shared -> {
+            SharedMap<String, FlaggedPair> newer = shared.map("m", JacksonCodec.of(FlaggedPair.class));
+            SharedMap<String, Pair> older = shared.map("m", JacksonCodec.of(Pair.class));
+            List<BiConsumer<Pair, Pair>> calls =
+                    List.of((old, next) -> older.replace("k", old, next), (old, next) -> shared.transaction()
+                            .ifEquals(older, "k", old)
+                            .put(older, "k", next)
+                            .commit());
+            for (BiConsumer<Pair, Pair> call : calls) {
+                newer.put("k", new FlaggedPair(new Flagged(1, true), new Flagged(2, false)));
+                Pair old = older.get("k");
+                call.accept(old, new Pair(old.b(), old.a()));
+                assertThat(newer.get("k")).isEqualTo(new FlaggedPair(new Flagged(2, false), new Flagged(1, true)));
+
+                call.accept(older.get("k"), new Pair(new Count(1), new Count(1)));
+                Count both = new Count(1);
+                call.accept(new Pair(both, both), new Pair(both, new Count(3)));
+                assertThat(newer.get("k"))
+                        .as("new objects, and one that is in two places, continue what was in their place")
+                        .isEqualTo(new FlaggedPair(new Flagged(1, false), new Flagged(3, true)));
+            }
+        });
+    }
+
+    @Test
+    void shouldWriteAValueAsItWasAtThePut() {
+        withShared(shared -> {
+            SharedMap<String, Flagged> newer = shared.map("m", JacksonCodec.of(Flagged.class));
+            SharedMap<String, Item> older = shared.map("m", JacksonCodec.of(Item.class));
+            newer.put("k", new Flagged(1, true));
+            Item item = new Item();
+            SharedTransaction transaction =
+                    shared.transaction().ifEquals(older, "k", older.get("k")).put(older, "k", item);
+            item.n = 9;
+            transaction.commit();
+            assertThat(newer.get("k")).isEqualTo(new Flagged(0, true));
+        });
+    }
+
+    record Titled(String title) {}
+
+    record Named(@JsonAlias("title") String name) {}
+
+    static final class NamedBean {
+        @JsonAlias("title")
+        public String name = "";
+    }
+
+    @Test
+    void shouldLetAWrittenFieldWinOverItsKeptNewName() {
+        byte[] bytes = changed(Titled.class, "{\"name\":\"A\"}".getBytes(UTF_8), old -> new Titled("B"));
+        assertThat(JacksonCodec.of(NamedBean.class).decode(bytes).name).isEqualTo("B");
+        assertThat(JacksonCodec.of(Named.class).decode(bytes).name()).isEqualTo("B");
+    }
+
     @Test
     void shouldKeepTheContentOfAFieldExactly() {
         String fields = "'a':1.50,'b':123456789012345678901234567890.1234567890,'c':null,'d':{'e':[1E+3,'x']}";
         assertThat(changed(Count.class, "{" + fields + ",'n':1}", old -> new Count(2)))
-                .isEqualTo("{'n':2," + fields + "}");
+                .isEqualTo("{" + fields + ",'n':2}");
     }
 
     record Computed(int n) {
@@ -115,8 +199,8 @@ class KeptFieldsTest {
     @Test
     void shouldDoNothingMoreWithoutUnknownFields() {
         JacksonCodec<Computed> codec = JacksonCodec.of(Computed.class);
-        codec.revise("{\"n\":1,\"new\":1}".getBytes(UTF_8));
-        assertThat(codec.revise(codec.encode(new Computed(1))).encoder()).isNull();
+        codec.revise("{\"n\":1,\"new\":1}".getBytes(UTF_8), null);
+        assertThat(codec.revise(codec.encode(new Computed(1)), null).encoder()).isNull();
     }
 
     @JsonInclude(JsonInclude.Include.NON_DEFAULT)
@@ -130,7 +214,7 @@ class KeptFieldsTest {
     void shouldNotBringBackWhatThisReleaseKnowsOrIgnores() {
         String stored = "{'title':'t','level':3,'removed':1,'inner':{'n':1,'level':7},'x':1}";
         assertThat(changed(Sparse.class, stored, old -> new Sparse(null, 0, new Count(2))))
-                .isEqualTo("{'count':{'n':2,'level':7},'x':1}");
+                .isEqualTo("{'x':1,'count':{'level':7,'n':2}}");
         assertThat(changed(Sparse.class, stored, old -> new Sparse(null, 0, null)))
                 .isEqualTo("{'x':1}");
         assertThat(changed(Indifferent.class, "{'n':1,'x':1}", old -> old)).isEqualTo("{'n':1}");
@@ -144,15 +228,15 @@ class KeptFieldsTest {
     void shouldFollowNestedObjectsWhoseIdentityIsCertain() {
         String pair = "{'a':{'n':1,'x':1},'b':{'n':2,'x':2}}";
         assertThat(changed(Pair.class, pair, old -> new Pair(old.b(), old.a())))
-                .isEqualTo("{'a':{'n':2,'x':2},'b':{'n':1,'x':1}}");
+                .isEqualTo("{'a':{'x':2,'n':2},'b':{'x':1,'n':1}}");
         assertThat(changed(Pair.class, pair, old -> new Pair(new Count(3), old.a())))
-                .isEqualTo("{'a':{'n':3},'b':{'n':1,'x':1}}");
+                .isEqualTo("{'a':{'n':3},'b':{'x':1,'n':1}}");
         String nested = "{'map':{'k/~':{'n':1,'x':1},'l':{'n':1,'x':2}},"
                 + "'list':[{'n':1,'x':3},{'n':2,'x':4},{'n':3,'x':5},{'n':3,'x':6}]}";
         Nested copies = new Nested(
                 Map.of("k/~", new Count(5), "m", new Count(1)), List.of(new Count(9), new Count(1), new Count(3)));
         assertThat(changed(Nested.class, nested, old -> copies))
-                .isEqualTo("{'map':{'k/~':{'n':5,'x':1},'m':{'n':1}},'list':[{'n':9},{'n':1,'x':3},{'n':3}]}");
+                .isEqualTo("{'map':{'k/~':{'x':1,'n':5},'m':{'n':1}},'list':[{'n':9},{'x':3,'n':1},{'n':3}]}");
     }
 
     static final class Item {
@@ -204,13 +288,13 @@ class KeptFieldsTest {
     @Test
     void shouldKeepFieldsOnlyWhileTheTypeStays() {
         String open = "{'x':1,'@type':'open','n':1}";
-        assertThat(changed(State.class, open, old -> new Open(2))).isEqualTo("{'@type':'open','n':2,'x':1}");
+        assertThat(changed(State.class, open, old -> new Open(2))).isEqualTo("{'x':1,'@type':'open','n':2}");
         assertThat(changed(State.class, open, old -> new Paid(2))).isEqualTo("{'@type':'paid','n':2}");
         String wrapped = "{'state':{'open':{'n':1,'x':1}},'y':1}";
         assertThat(changed(Wrapped.class, wrapped, old -> new Wrapped(new Open(2))))
-                .isEqualTo("{'state':{'open':{'n':2,'x':1}},'y':1}");
+                .isEqualTo("{'y':1,'state':{'open':{'x':1,'n':2}}}");
         assertThat(changed(Wrapped.class, wrapped, old -> new Wrapped(new Paid(2))))
-                .isEqualTo("{'state':{'paid':{'n':2}},'y':1}");
+                .isEqualTo("{'y':1,'state':{'paid':{'n':2}}}");
     }
 
     @JsonDeserialize(builder = Built.Builder.class)
@@ -231,7 +315,7 @@ class KeptFieldsTest {
 
     @Test
     void shouldKeepTheFieldsOfAClassWithABuilder() {
-        assertThat(changed(Built.class, "{'n':1,'x':1}", old -> new Built(2))).isEqualTo("{'n':2,'x':1}");
+        assertThat(changed(Built.class, "{'n':1,'x':1}", old -> new Built(2))).isEqualTo("{'x':1,'n':2}");
     }
 
     record Timed(int n, ZonedDateTime at) {}
