@@ -154,7 +154,7 @@ public final class GroupLeadership implements LeadershipSource, Environment.Hold
             return ApplicationFutures.completed(environment, Optional.empty());
         }
         return Delivery.then(
-                ask(leading.epoch()),
+                ask(leading.epoch(), false),
                 asked -> asked.handle((confirmed, failure) -> {
                     if (failure != null) {
                         LOG.debug(
@@ -230,17 +230,22 @@ public final class GroupLeadership implements LeadershipSource, Environment.Hold
         return remaining > 0 && leads(epoch) ? remaining : 0;
     }
 
-    /** Completes with true if that term is believed, or this replica leads in it before and after a read. */
-    CompletableFuture<Boolean> ask(long epoch) {
+    /**
+     * Completes with true if that term is believed, or this replica leads in it before and after a read.
+     *
+     * @param direct whether stages may run on the node's own threads, where the application cannot delay them
+     */
+    CompletableFuture<Boolean> ask(long epoch, boolean direct) {
         if (believedNanos(epoch) > 0) {
             return ApplicationFutures.completed(environment, true);
         }
+        if (!leads(epoch)) {
+            return CompletableFuture.completedFuture(false);
+        }
         // The reader checks, too, because a refusal in the state machine is noted on the reader's thread.
-        return leads(epoch)
-                ? Delivery.then(
-                        log.read(Consistency.LINEARIZABLE, () -> leads(epoch)),
-                        read -> read.thenApply(led -> led && leads(epoch)))
-                : CompletableFuture.completedFuture(false);
+        CompletableFuture<Boolean> read = log.read(Consistency.LINEARIZABLE, () -> leads(epoch));
+        return Delivery.then(
+                direct ? Delivery.direct(read) : read, first -> first.thenApply(led -> led && leads(epoch)));
     }
 
     private boolean confirms(long epoch, Duration timeout) {
@@ -249,7 +254,7 @@ public final class GroupLeadership implements LeadershipSource, Environment.Hold
 
     private boolean isConfirmedByRead(long epoch, Duration timeout) {
         try {
-            return environment.get(ask(epoch), NodeOptions.nanosOfWait(timeout), TimeUnit.NANOSECONDS);
+            return environment.get(ask(epoch, false), NodeOptions.nanosOfWait(timeout), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("{}: the leadership of epoch {} was not confirmed", log.group(), epoch, e);
         } catch (IllegalStateException e) { // this thread must not wait, which was logged before

@@ -5,7 +5,6 @@ import dev.handover.internal.Environment;
 import dev.handover.internal.ManagedThread;
 import dev.handover.leadership.Leadership;
 import dev.handover.logging.internal.Loggers;
-import dev.handover.replication.internal.threads.Delivery;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -133,7 +132,7 @@ final class LeadershipNotifier implements Registration {
                 return;
             }
             long until = answerDue(leading, nowNanos);
-            CompletableFuture<Boolean> answer = Delivery.direct(leadership.ask(leading.epoch()));
+            CompletableFuture<Boolean> answer = leadership.ask(leading.epoch(), true);
             question = new Question(leading, answer, nowNanos, until);
             answer.whenComplete((confirmed, failure) -> thread.wake());
         } else {

@@ -71,7 +71,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
                 stateMachine,
                 stateMachine.commandCheck(),
                 new AtomicInteger(),
-                node.applier().deliveries());
+                new Delivery.Route(node.applier(), node.applier().deliveries().threads()));
         HostedStateMachine hosted = replica.hosted();
         if (hosted != null) {
             boolean continuesLog = replica.store().recovered().lastIndex() > 0;
@@ -201,6 +201,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
         }
         HandoverException removal = replica.removal();
         HandoverException refusal = removal != null ? removal : calls.siteRefusal();
+        refusal = refusal != null ? refusal : stagesRefusal();
         if (refusal != null) {
             return refusal;
         }
@@ -365,8 +366,9 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
     private <T> CompletableFuture<T> read(Supplier<T> reader, Consumer<ReadRequest<T>> begin) {
         Objects.requireNonNull(reader, "reader");
         HandoverException ended = replica.endReason();
-        if (ended != null) {
-            return failed(ended);
+        HandoverException refusal = ended != null ? ended : stagesRefusal();
+        if (refusal != null) {
+            return failed(refusal);
         }
         ReadRequest<T> read = new ReadRequest<>(reads, environment.nanoTime() + commandTimeoutNanos, true, reader);
         if (!read.enter(calls.admission())) {
@@ -374,6 +376,22 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
         }
         begin.accept(read);
         return read.future;
+    }
+
+    /** Returns the reason if the application's stages lag too far behind for a further call, and null otherwise. */
+    private @Nullable OverloadedException stagesRefusal() {
+        if (route == null) {
+            return null;
+        }
+        int waiting = route.waiting().get();
+        int max = calls.admission().maxCount();
+        if (!route.threads().isOverloaded()
+                && (waiting == 0 || waiting + calls.admission().count() < max)) {
+            return null;
+        }
+        return new OverloadedException(replica.label() + " stages block the threads that complete futures, or are too"
+                + " slow; " + waiting + " futures wait for them (maxPendingCommands is " + max + "). The call was not"
+                + " applied. Submit less at a time, or move slow stages to an executor of your own");
     }
 
     private OverloadedException overloaded(String what) {

@@ -26,10 +26,11 @@ import java.util.function.Supplier;
  * all calls with a {@link dev.handover.ReplicaFaultedException} or {@link dev.handover.ReplicaClosedException};
  * commands that it had already sent to a leader have an unknown outcome.
  *
- * <p><b>Futures.</b> Dependent stages run on up to 256 threads of the node, possibly at the same time, and never on the
- * thread that runs state machines. They may block. Each stage that blocks delays other futures by about a millisecond,
- * as long as a thread is free. If none is, a stage that would wait for another one fails with an {@link
- * IllegalStateException}. A thread that waits for a future without stages needs none of these threads.
+ * <p><b>Futures.</b> Dependent stages run on threads of the node, possibly at the same time, and never on the thread
+ * that runs state machines. They may block. Each stage that blocks delays other futures by about a millisecond. Once
+ * 256 block, the node logs a warning and adds up to 256 threads a second. From 1,024 on, it refuses commands and reads.
+ * Futures that wait for a thread count to {@link HaNode.Builder#maxPendingCommands}. A thread that waits for a future
+ * without stages needs none of these threads.
  *
  * <p><b>Callbacks.</b> The node's applier thread runs the state machines of all its groups, readers, and each {@link
  * CommandCallback}. These must be short. Waiting there for a future of the same node fails at once with an {@link

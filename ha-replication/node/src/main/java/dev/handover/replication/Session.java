@@ -11,7 +11,8 @@ import java.util.function.Supplier;
  * the next command. A command with an unknown outcome is never applied after a later one of the session.
  *
  * <p>The futures of applied commands complete in the same order, each after the stages of the one before. A stage that
- * blocks is overtaken after 100 to 200 ms.
+ * blocks is overtaken after 100 to 200 ms, and at once if it calls {@code get} or {@code join} on a future of this
+ * session. Futures that have waited for a second still complete in order, but their stages may overlap.
  *
  * <p>Commands are sent in batches: those that are submitted while a batch is in progress leave together when it is
  * complete. So a session has the latency of {@link ReplicatedLog#submit}, and less throughput. The group forgets a

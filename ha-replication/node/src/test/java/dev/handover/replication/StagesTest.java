@@ -5,13 +5,22 @@ import static dev.handover.replication.TestCluster.LONG;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.handover.Await;
 import dev.handover.NodeId;
+import dev.handover.OverloadedException;
 import dev.handover.replication.internal.calls.Applier;
+import dev.handover.replication.internal.threads.Delivery;
 import dev.handover.replication.internal.threads.StageThreads;
 import dev.handover.replication.typed.Codec;
 import dev.handover.replication.typed.TypedLog;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,6 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 
 /** The application's stages run on threads of their own, where they may block. */
 @Simulated
@@ -148,6 +158,9 @@ class StagesTest {
         session.submit(bytes("x")).get();
         session.submit(bytes("x")).get(5, TimeUnit.SECONDS);
         assertThat(log.leadership().confirmed(LONG)).isNotNull();
+        assertThat(Delivery.then(session.submit(bytes("x")), answer -> answer.thenApply(any -> 1))
+                        .join())
+                .isOne();
         assertThat(stageThreads()).isEmpty();
     }
 
@@ -201,17 +214,133 @@ class StagesTest {
     }
 
     @Test
-    void shouldRefuseTheWaitThatWouldLeaveNoThreadForTheAwaitedStages() {
-        List<CompletableFuture<String>> all = beforeAnswers(() -> IntStream.range(0, StageThreads.MAX + 10)
-                .mapToObj(i -> log.read(Consistency.LOCAL, () -> 1)
-                        .thenApply(any -> log.submit(bytes("x"))
-                                .thenApply(TestCluster::text)
-                                .join())
-                        .exceptionally(Throwable::getMessage))
+    void shouldAddThreadsAndLogTheCauseWhenAllStagesWaitForOtherFutures() {
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        Logger logger = (Logger) LoggerFactory.getLogger("dev.handover");
+        logger.addAppender(lines);
+        try {
+            List<CompletableFuture<Void>> all = beforeAnswers(() -> IntStream.range(0, 300)
+                    .mapToObj(i -> log.read(Consistency.LOCAL, () -> 1).thenRun(() -> applier()
+                            .environment()
+                            .join(CompletableFuture.allOf(log.submit(bytes("a")), log.submit(bytes("b"))))))
+                    .toList());
+            Await.until("all end", Duration.ofSeconds(3), () -> all.stream().allMatch(CompletableFuture::isDone));
+            all.forEach(CompletableFuture::join);
+        } finally {
+            logger.detachAppender(lines);
+        }
+        assertThat(lines.list).anyMatch(line -> line.getFormattedMessage().contains("have blocked all 256 threads"));
+    }
+
+    @Test
+    void shouldRefuseCallsWhileStagesBlockFarTooManyThreads() {
+        beforeAnswers(() -> IntStream.range(0, 4 * StageThreads.MAX)
+                .mapToObj(i -> log.read(Consistency.LOCAL, () -> 1).thenRun(go::pass))
                 .toList());
-        assertThat(all.stream().map(CompletableFuture::join))
-                .filteredOn(result -> result.contains("stages block all 256 threads"))
-                .hasSizeBetween(1, 11);
+        Await.until(
+                "refused", Duration.ofSeconds(9), () -> log.submit(bytes("x")).isCompletedExceptionally());
+        assertThatThrownBy(log.submit(bytes("x"))::join)
+                .hasCauseInstanceOf(OverloadedException.class)
+                .hasMessageContaining("stages block");
+        go.open();
+        Await.until("accepted", () -> !log.submit(bytes("x")).isCompletedExceptionally());
+    }
+
+    @Test
+    void shouldWakeAWaitingThreadWhenAnotherOneHasCompletedItsFuture() {
+        CompletableFuture<Integer> direct = new CompletableFuture<>();
+        CompletableFuture<Integer> copy = applier().deliveries().deliver(direct);
+        applier().deliveries().threads().execute(() -> {
+            applier().environment().park(TimeUnit.MILLISECONDS.toNanos(50)); // until the test's thread waits
+            direct.thenRun(copy::join); // runs before the copy is notified
+            direct.complete(1);
+        });
+        long began = millis();
+        assertThat(copy).succeedsWithin(LONG).isEqualTo(1);
+        assertThat(millis() - began).isLessThan(100);
+    }
+
+    @Test
+    void shouldCompleteTheFuturesThatAWrapperOfTheLogKeeps() {
+        List<CompletableFuture<?>> kept = new ArrayList<>();
+        AtomicInteger released = new AtomicInteger();
+        ReplicatedLog wrapper = (ReplicatedLog) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ReplicatedLog.class}, (proxy, method, arguments) -> {
+                    if (method.isDefault()) {
+                        return InvocationHandler.invokeDefault(proxy, method, arguments);
+                    }
+                    CompletableFuture<byte[]> future = log.submit((byte[]) arguments[0]);
+                    if (kept.size() % 2 == 0) {
+                        future.whenComplete((result, failure) -> released.incrementAndGet());
+                    }
+                    kept.add(future);
+                    return future;
+                });
+        Codec<String> text = Codec.text(value -> value, value -> value);
+        for (int i = 0; i < 2; i++) {
+            TypedLog.of(wrapper, text, text).submit("x").handle((any, e) -> 1).join();
+        }
+        for (int i = 0; i < 2; i++) {
+            wrapper.submit(ByteBuffer.allocate(1), (result, failure) -> {});
+        }
+        Await.until("all complete", () -> released.get() == 2 && kept.stream().allMatch(CompletableFuture::isDone));
+    }
+
+    @Test
+    void shouldCompleteTheFuturesOfASessionInOrderAndSoonBehindManySlowStages() {
+        Session session = log.openSession().join();
+        List<CompletableFuture<?>> all = new ArrayList<>();
+        AtomicInteger early = new AtomicInteger();
+        beforeAnswers(() -> {
+            for (int i = 0; i < 1000; i++) {
+                List<CompletableFuture<?>> earlier = List.copyOf(all);
+                all.add(session.submit(bytes("x")));
+                all.get(i).thenRun(() -> {
+                    early.addAndGet(earlier.stream().allMatch(CompletableFuture::isDone) ? 0 : 1);
+                    applier().environment().park(TimeUnit.MILLISECONDS.toNanos(80));
+                });
+            }
+            return all;
+        });
+        assertThat(session.submit(bytes("y"))).succeedsWithin(Duration.ofSeconds(3));
+        assertThat(early).hasValue(0);
+    }
+
+    @Test
+    void shouldCountFuturesThatWaitForStagesAsPending() throws Exception {
+        cluster.close();
+        try (TestCluster small = new TestCluster()) {
+            small.settings = builder -> builder.maxPendingCommands(5);
+            TestCluster.Running a = small.startInSync("a").get(0);
+            node = a.node();
+            Session session = a.log().openSession().join();
+            session.submit(bytes("opens it")).join();
+            beforeAnswers(() -> session.submit(bytes("x")).thenRun(go::pass));
+            for (int i = 0; i < 5; i++) {
+                applier().environment().park(TimeUnit.MILLISECONDS.toNanos(10));
+                assertThat(session.submit(bytes("x"))).isNotDone();
+            }
+            applier().environment().park(TimeUnit.MILLISECONDS.toNanos(10));
+            List<CompletableFuture<?>> refused =
+                    List.of(session.submit(bytes("x")), a.log().query(bytes("")));
+            go.open();
+            refused.forEach(future -> assertThatThrownBy(future::join).hasCauseInstanceOf(OverloadedException.class));
+            applier().environment().park(TimeUnit.MILLISECONDS.toNanos(10));
+            assertThat(session.submit(bytes("x"))).succeedsWithin(LONG);
+        }
+    }
+
+    @Test
+    void shouldNotWaitForAThreadThatHasLongBeenBlocked() {
+        beforeAnswers(() -> log.read(Consistency.LOCAL, () -> 1).thenRun(go::pass));
+        applier().environment().park(TimeUnit.MILLISECONDS.toNanos(10));
+        long began = millis();
+        for (int i = 0; i < 50; i++) {
+            beforeAnswers(() -> log.read(Consistency.LOCAL, () -> 1).thenRun(() -> {}))
+                    .join();
+        }
+        assertThat(millis() - began).isLessThan(25);
     }
 
     @Test

@@ -136,7 +136,7 @@ public final class Applier extends Worker implements Answer.Source {
         spareThreads = new StageThreads(environment, name + "-spare", () -> false);
         spare = spareThreads.new Lane();
         String stages = name.replaceFirst("(-apply)?$", "-stage");
-        deliveries = new Delivery.Route(this, new StageThreads(environment, stages, this::isCurrentThread), null);
+        deliveries = new Delivery.Route(this, new StageThreads(environment, stages, this::isCurrentThread));
     }
 
     /** Returns the route of all futures that the node gives to the application. */

@@ -9,9 +9,11 @@ import dev.handover.continuity.internal.Recorder;
 import dev.handover.continuity.internal.audit.EvidenceScope;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.database.internal.DatabaseRegisters;
 import dev.handover.replication.database.internal.LastRenewal;
+import dev.handover.replication.internal.OwnCopy;
 import dev.handover.replication.internal.context.GroupExtension;
 import dev.handover.replication.internal.node.NodeExtension;
 import dev.handover.replication.internal.node.NodeRuntime;
@@ -119,6 +121,7 @@ public final class ContinuityExtension implements NodeExtension {
     /** Reads as a caller of this node would. Returns null if the node has not joined the group. */
     private static @Nullable CompletableFuture<?> readThroughLeader(HaNode started, GroupId group) {
         return started.log(group)
+                .map(log -> ((OwnCopy) log).direct(ReplicatedLog.class)) // blocked stages are no outage of the group
                 .map(log -> log.read(Consistency.LINEARIZABLE, () -> true))
                 .orElse(null);
     }

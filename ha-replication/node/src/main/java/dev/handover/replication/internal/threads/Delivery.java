@@ -5,8 +5,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,16 +21,28 @@ public final class Delivery<T> extends Answer<T> implements Runnable {
      *
      * @param node refuses waits on the threads that complete direct futures
      * @param lane null if the futures need no order
+     * @param waiting number of futures whose original is complete, and that wait for a thread
      */
-    public record Route(Source node, StageThreads threads, StageThreads.@Nullable Lane lane) implements Source {
+    public record Route(Source node, StageThreads threads, StageThreads.@Nullable Lane lane, AtomicInteger waiting)
+            implements Source {
+        public Route(Source node, StageThreads threads) {
+            this(node, threads, null, new AtomicInteger());
+        }
+
         /** Returns the application's copy of a future. Ending the copy early cancels the original. */
         public <T> CompletableFuture<T> deliver(CompletableFuture<T> direct) {
-            return new Delivery<>(this, direct, () -> direct).begin();
+            Delivery<T> copy = new Delivery<>(this, direct, null);
+            if (lane == null ? direct.isDone() : direct.isCompletedExceptionally()) {
+                copy.run(); // there are no stages yet
+            } else {
+                direct.whenComplete((value, failure) -> copy.arrive());
+            }
+            return copy;
         }
 
         /** Returns a new route whose copies complete in the same order as their originals. */
         public Route ordered() {
-            return new Route(node, threads, threads.new Lane());
+            return new Route(node, threads, threads.new Lane(), waiting);
         }
 
         @Override
@@ -40,78 +53,74 @@ public final class Delivery<T> extends Answer<T> implements Runnable {
         @Override
         public void checkMayWait() {
             node.checkMayWait();
-            threads.checkMayWait();
             if (lane != null) {
                 lane.stepAside();
             }
         }
     }
 
+    /** Wakes a waiting thread, with true if that must complete the first future of the chain. */
+    private static final class Turn extends CompletableFuture<Boolean> {
+        private final Delivery<?> awaited;
+
+        Turn(Delivery<?> awaited) {
+            this.awaited = awaited;
+        }
+
+        /** A stage could block for longer than the waiting thread's time-out, so that thread runs none. */
+        boolean offer() {
+            return awaited.hasOnlyStages(0) && complete(true);
+        }
+    }
+
     private final Route route;
-    private final CompletableFuture<?> direct;
-    // Guarded by this.
-    /** Adds Handover's own stages to the direct future; null once it was taken. */
-    private @Nullable Supplier<CompletableFuture<T>> outcome;
-    /** Wakes the waiting thread, with true if that must complete this future. */
-    private @Nullable CompletableFuture<Boolean> turn;
-
+    private final CompletableFuture<T> original;
+    /** The future to which {@link #then} has added a stage; null in the copy of a direct future. */
+    private final @Nullable Delivery<?> previous;
+    /** The copy of the direct future. */
+    private final Delivery<?> first;
+    // Guarded by this, and used only in the first future of a chain.
+    private @Nullable Turn turn;
     private boolean arrived;
+    private boolean counted;
 
-    private Delivery(Route route, CompletableFuture<?> direct, Supplier<CompletableFuture<T>> outcome) {
+    private Delivery(Route route, CompletableFuture<T> original, @Nullable Delivery<?> previous) {
         super(route);
         this.route = route;
-        this.direct = direct;
-        this.outcome = outcome;
+        this.original = original;
+        this.previous = previous;
+        first = previous == null ? this : previous.first;
     }
 
-    /**
-     * Adds stages of Handover, which neither block nor wait, without costing a blocking caller a further thread. The
-     * given future must not be used afterwards.
-     */
+    /** Adds one stage of Handover, which does not block, without costing a blocking caller a further thread. */
     public static <A, B> CompletableFuture<B> then(
-            CompletableFuture<A> future, Function<CompletableFuture<A>, CompletableFuture<B>> stages) {
-        if (future instanceof Delivery<A> copy) {
-            Supplier<CompletableFuture<A>> before = copy.take();
-            if (before != null) {
-                return new Delivery<>(copy.route, copy.direct, () -> stages.apply(before.get())).begin();
-            }
+            CompletableFuture<A> future, Function<CompletableFuture<A>, CompletableFuture<B>> stage) {
+        CompletableFuture<B> staged = stage.apply(future);
+        if (!(future instanceof Delivery<A> previous)) {
+            return staged;
         }
-        return stages.apply(future);
+        Delivery<B> next = new Delivery<>(previous.route, staged, previous);
+        next.run();
+        return next;
     }
 
-    /** Returns a future for stages that may run on the node's threads. The given one must not be used afterwards. */
+    /** Returns the original of a copy, for stages that may run on the node's threads. Returns other futures as is. */
     public static <T> CompletableFuture<T> direct(CompletableFuture<T> future) {
-        Supplier<CompletableFuture<T>> outcome = future instanceof Delivery<T> copy ? copy.take() : null;
-        return outcome == null ? future : outcome.get();
-    }
-
-    private synchronized @Nullable Supplier<CompletableFuture<T>> take() {
-        Supplier<CompletableFuture<T>> taken = outcome;
-        outcome = null;
-        return taken;
-    }
-
-    private Delivery<T> begin() {
-        if (route.lane == null ? direct.isDone() : direct.isCompletedExceptionally()) {
-            run(); // there are no stages yet
-        } else {
-            direct.whenComplete((value, failure) -> arrive());
-        }
-        return this;
+        return future instanceof Delivery<T> copy && copy.previous == null ? copy.original : future;
     }
 
     private void arrive() {
-        CompletableFuture<Boolean> waiter;
+        Turn waiter;
+        boolean isOpen = !isDone();
         synchronized (this) {
             arrived = true;
             waiter = turn;
-            if (outcome == null) {
-                return;
-            }
+            count(isOpen);
         }
-        if (route.lane != null) {
-            route.lane.execute(this, () -> offer(waiter));
-        } else if (!offer(waiter)) {
+        BooleanSupplier offer = () -> waiter != null && waiter.offer();
+        if (isOpen && route.lane != null) {
+            route.lane.execute(this, offer);
+        } else if (isOpen && !offer.getAsBoolean()) {
             route.threads.execute(this);
         }
         if (waiter != null) {
@@ -119,47 +128,52 @@ public final class Delivery<T> extends Answer<T> implements Runnable {
         }
     }
 
-    /** A stage could block for longer than the waiting thread's time-out, so that thread runs none. */
-    private boolean offer(@Nullable CompletableFuture<Boolean> waiter) {
-        return waiter != null && getNumberOfDependents() == 0 && waiter.complete(true);
+    private synchronized void count(boolean waits) {
+        if (counted != waits) {
+            counted = waits;
+            route.waiting.addAndGet(waits ? 1 : -1);
+        }
     }
 
-    /** Completes this future, after the direct one has completed. Further calls have no effect. */
+    /** Returns whether this future has that many stages, and each earlier one only the stage that leads here. */
+    private boolean hasOnlyStages(int number) {
+        return getNumberOfDependents() == number && (previous == null || previous.hasOnlyStages(1));
+    }
+
+    /** Completes this future as soon as its original is complete. Further calls have no effect. */
     @Override
     public void run() {
-        Supplier<CompletableFuture<T>> taken = take();
-        if (taken != null) {
-            taken.get().handle((value, e) -> e == null ? super.complete(value) : super.completeExceptionally(e));
-        }
+        count(false); // before the stages, so that they can submit the next command immediately
+        original.handle((value, e) -> e == null ? super.complete(value) : super.completeExceptionally(e));
     }
 
     // ---- waiting
 
     /** Returns the future for which the calling thread waits before it calls {@link #endTurn}. */
     private CompletableFuture<Boolean> awaitTurn() {
-        CompletableFuture<Boolean> own = new CompletableFuture<>();
+        Turn own = new Turn(this);
         if (!isDone()) {
-            route.node.checkMayWait();
-            if (route.lane != null) {
-                route.lane.stepAside();
-            }
-            synchronized (this) {
-                if (!arrived && (turn == null || turn.isDone())) {
-                    turn = own;
+            route.checkMayWait();
+            synchronized (first) {
+                if (!isDone() && !first.arrived && (first.turn == null || first.turn.isDone())) {
+                    first.turn = own;
                     return own;
                 }
             }
+            if (route.lane == null && first.original.isDone()) {
+                own.offer();
+            }
         }
-        own.complete(route.lane == null && direct.isDone() && getNumberOfDependents() == 0);
+        own.complete(false);
         return own;
     }
 
     private void endTurn(CompletableFuture<Boolean> own) {
         own.complete(false);
         if (own.join()) {
-            run();
+            first.run();
             if (route.lane != null) {
-                route.lane.release(this);
+                route.lane.release(first);
             }
         }
     }
@@ -216,8 +230,16 @@ public final class Delivery<T> extends Answer<T> implements Runnable {
     }
 
     private boolean withdraw(boolean ended) {
-        if (ended) {
-            direct.cancel(false);
+        if (ended && previous == null) {
+            original.cancel(false);
+        } else if (ended) { // the previous future may have other users, so it goes on
+            Turn waiter;
+            synchronized (first) {
+                waiter = first.turn;
+            }
+            if (waiter != null) {
+                waiter.complete(false);
+            }
         }
         return ended;
     }

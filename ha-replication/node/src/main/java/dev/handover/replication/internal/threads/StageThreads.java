@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -23,12 +24,13 @@ import org.slf4j.event.Level;
  * are needed, and end after a second without work. Any thread.
  */
 public final class StageThreads implements Executor {
-    /** Maximal number of threads. If all of them are blocked, further tasks wait. */
+    /** Usual limit of threads. It grows by this number for each second in which all of them are blocked. */
     public static final int MAX = 256;
 
     private static final Logger LOG = Loggers.of(StageThreads.class);
     private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Environment environment;
@@ -51,12 +53,18 @@ public final class StageThreads implements Executor {
     private long due;
 
     private long dueNanos;
+    private int limit = MAX;
+    /** The last time at which a task has begun, or none was waiting. */
+    private long advancedNanos;
+
+    private volatile int busy;
 
     /** @param flushesLater returns whether the calling thread adds a batch of tasks, and then calls {@link #flush} */
     public StageThreads(Environment environment, String name, BooleanSupplier flushesLater) {
         this.environment = environment;
         this.name = name;
         this.flushesLater = flushesLater;
+        advancedNanos = environment.nanoTime();
     }
 
     @Override
@@ -72,7 +80,7 @@ public final class StageThreads implements Executor {
         if (tasks.isEmpty() || called && idle.size() < runners.size()) {
             return;
         }
-        if (idle.isEmpty() && runners.size() < MAX) {
+        if (idle.isEmpty() && runners.size() < limit) {
             startRunner();
         }
         called = !idle.isEmpty();
@@ -93,24 +101,36 @@ public final class StageThreads implements Executor {
         }
     }
 
-    /** Lets each lane continue whose task has been running since the previous call. Call it ten times a second. */
+    /** Lets tasks continue that wait behind blocked ones. Call it ten times a second. */
     public synchronized void check() {
+        long now = environment.nanoTime();
+        busy = runners.size() - idle.size();
+        if (tasks.isEmpty()) {
+            advancedNanos = now;
+            limit = Math.max(MAX, runners.size());
+        } else if (busy >= limit && now - advancedNanos >= STALL_NANOS) {
+            // The stages may wait for the queued tasks, and nothing else could end such a wait.
+            advancedNanos = now;
+            limit = busy + MAX;
+            LOG.warn(
+                    "Stages of futures have blocked all {} threads {} for a second, so up to {} more are started. Chain"
+                            + " the next step with thenCompose, or block on an executor of your own (thenApplyAsync)",
+                    busy,
+                    name,
+                    MAX);
+        }
         busyLanes.forEach(Lane::check);
         flush();
+    }
+
+    /** Returns whether so many threads were busy at the last check that new calls must be refused. */
+    public boolean isOverloaded() {
+        return busy >= 4 * MAX;
     }
 
     /** Returns whether the caller is one of these threads. */
     public synchronized boolean isCurrentThread() {
         return runners.stream().anyMatch(runner -> runner.thread.isCurrent());
-    }
-
-    /** Refuses to let the last free thread wait for a task, because no thread would be left to run that. */
-    synchronized void checkMayWait() {
-        if (runners.size() == MAX && idle.isEmpty() && isCurrentThread()) {
-            throw new IllegalStateException("stages block all " + MAX + " threads " + name + ", which complete futures,"
-                    + " so this one must not wait for another future. What was submitted goes on. Chain the next step"
-                    + " with thenCompose, or block on an executor of your own (thenApplyAsync)");
-        }
     }
 
     /** Keeps {@link #finish} from waiting for the calling thread, which waits for the closing itself. */
@@ -173,6 +193,7 @@ public final class StageThreads implements Executor {
         final ManagedThread thread = environment.newLoop(name + "-" + ++started, this::turn);
         private long workedNanos = environment.nanoTime();
         private long sleepNanos;
+        private boolean hasTask;
 
         private long turn() {
             for (Runnable task = next(true); task != null; task = next(false)) {
@@ -188,21 +209,31 @@ public final class StageThreads implements Executor {
                     idle.remove(this);
                     called = false;
                 }
+                hasTask = false;
+                long now = environment.nanoTime();
                 if (tasks.isEmpty() || !runners.contains(this)) {
-                    sleepNanos = rest(wasIdle);
+                    sleepNanos = rest(wasIdle, now);
                     return null;
                 }
-                if (wasIdle && runners.size() > idle.size() + 1 && !isOverdue(environment.nanoTime())) {
+                if (wasIdle && runners.stream().anyMatch(other -> other.advances(now)) && !isOverdue(now)) {
                     called = true;
                     idle.push(this);
-                    sleepNanos = Math.max(0, dueNanos - environment.nanoTime());
+                    sleepNanos = Math.max(0, dueNanos - now);
                     return null;
                 }
                 Runnable task = tasks.remove();
+                hasTask = true;
+                workedNanos = advancedNanos = now;
+                due = wasIdle ? 0 : due;
                 begun++;
                 flush();
                 return task;
             }
+        }
+
+        /** Returns whether this runner has begun its task so recently that it will probably take the next one. */
+        private boolean advances(long now) {
+            return hasTask && now - workedNanos < PATIENCE_NANOS;
         }
 
         /** Returns whether the other runners are too slow. If they are not, this is asked again at the due time. */
@@ -210,15 +241,11 @@ public final class StageThreads implements Executor {
             if (begun >= due) {
                 due = begun + tasks.size();
                 dueNanos = now + PATIENCE_NANOS;
-            } else if (now - dueNanos >= 0) {
-                due = 0;
-                return true;
             }
-            return false;
+            return now - dueNanos >= 0;
         }
 
-        private long rest(boolean wasIdle) {
-            long now = environment.nanoTime();
+        private long rest(boolean wasIdle, long now) {
             workedNanos = wasIdle ? workedNanos : now;
             long nanos = workedNanos + IDLE_NANOS - now;
             if (nanos > 0 && !finishing && runners.contains(this)) {
@@ -231,12 +258,14 @@ public final class StageThreads implements Executor {
         }
     }
 
+    private record Queued(Runnable task, long sinceNanos) {}
+
     /**
      * Runs tasks one after another. A task that blocks is overtaken at its second {@link StageThreads#check}. If it is
-     * a future, that must be complete by then.
+     * a future, that must be complete by then. A future that has waited for a second is overtaken once it is complete.
      */
     public final class Lane implements Executor {
-        private final Queue<Runnable> waiting = new ArrayDeque<>();
+        private final Queue<Queued> waiting = new ArrayDeque<>();
         /** Stands for the one thread that may begin tasks; null while there are none. */
         private @Nullable Object owner;
 
@@ -262,7 +291,7 @@ public final class StageThreads implements Executor {
                     busyLanes.add(this);
                     return;
                 }
-                waiting.add(task);
+                waiting.add(new Queued(task, environment.nanoTime()));
                 if (owner == null) {
                     passOn();
                 }
@@ -298,7 +327,7 @@ public final class StageThreads implements Executor {
 
         /** Gives up the order, because no further check follows. */
         private void dissolve() {
-            waiting.forEach(StageThreads.this::execute);
+            waiting.forEach(queued -> StageThreads.this.execute(queued.task));
             waiting.clear();
         }
 
@@ -320,12 +349,18 @@ public final class StageThreads implements Executor {
                 if (owner != asking) {
                     return null;
                 }
-                running = waiting.poll();
-                runningThread = Thread.currentThread();
-                if (running == null) {
+                Queued queued = waiting.poll();
+                if (queued == null) {
                     end();
+                    return null;
                 }
-                return running;
+                running = queued.task;
+                runningThread = Thread.currentThread();
+                if (environment.nanoTime() - queued.sinceNanos >= STALL_NANOS
+                        && running instanceof CompletableFuture<?> late) {
+                    late.whenComplete((value, failure) -> release(asking)); // the newest stage runs first
+                }
+                return queued.task;
             }
         }
 

@@ -84,13 +84,12 @@ public final class LogObservations {
         } finally {
             scope.close();
         }
-        return Delivery.then(
-                asked,
-                answer -> answer.whenComplete((result, failure) -> {
-                    if (failure != null) {
-                        observation.error(failure);
-                    }
-                    observation.stop();
-                }));
+        Delivery.direct(asked).whenComplete((result, failure) -> {
+            if (failure != null) {
+                observation.error(failure);
+            }
+            observation.stop();
+        });
+        return asked;
     }
 }
