@@ -72,6 +72,8 @@
     <palantir-java-format.version>2.74.0</palantir-java-format.version>
     <!-- How long each soak test goes on; the profile soak runs them alone, and for longer. -->
     <handover.soak.seconds>20</handover.soak.seconds>
+    <!-- For the voters and second sites of all tests, and of the processes that they start. -->
+    <handover.test.secret>only-for-tests-on-this-machine-0123456789</handover.test.secret>
     <skipTests>false</skipTests>
     <handover.skip.unit.tests>${skipTests}</handover.skip.unit.tests>
     <!-- JVMs of tests live for minutes at most: the second compiler and the threads of G1 take more than they give. -->
@@ -436,6 +438,7 @@
             <excludedEnvironmentVariables>${handover.jvm.variables}</excludedEnvironmentVariables>
             <environmentVariables>
               <LC_ALL>C.UTF-8</LC_ALL><!-- with LC_ALL=C, Java 17 refuses the file names of some tests -->
+              <HANDOVER_SECRET>${handover.test.secret}</HANDOVER_SECRET>
             </environmentVariables>
             <systemPropertyVariables>
               <jqwik.database>target/jqwik-database-${surefire.forkNumber}</jqwik.database>
@@ -461,6 +464,7 @@
             <excludedEnvironmentVariables>${handover.jvm.variables}</excludedEnvironmentVariables>
             <environmentVariables>
               <LC_ALL>C.UTF-8</LC_ALL><!-- with LC_ALL=C, Java 17 refuses the file names of some tests -->
+              <HANDOVER_SECRET>${handover.test.secret}</HANDOVER_SECRET>
             </environmentVariables>
             <systemPropertyVariables>
               <handover.soak.seconds>${handover.soak.seconds}</handover.soak.seconds>

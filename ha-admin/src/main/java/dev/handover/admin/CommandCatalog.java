@@ -62,8 +62,8 @@ final class CommandCatalog {
             of(
                     Locator.OPTION,
                     "HOST:PORT",
-                    "peer port of any node, or a list of them. The first node that answers names its "
-                            + "voters or ZooKeeper. Give one of --address, --database, --voters and --zookeeper"),
+                    "peer port of any node with voters, or a list of them. The first node that answers names its "
+                            + "voters. Give one of --address, --database, --voters and --zookeeper"),
             of(
                     Database.OPTION,
                     "URL",
@@ -91,7 +91,7 @@ final class CommandCatalog {
                     Database.DRIVER,
                     "FILE",
                     "jar of the JDBC driver for MySQL, MariaDB or H2; that of PostgreSQL is included"),
-            of("--tls-certificate", "FILE", "if the nodes use TLS: a certificate for the name ha-admin, in PEM"),
+            of("--tls-certificate", "FILE", "if the nodes have certificates: one for the name ha-admin, in PEM"),
             of("--tls-key", "FILE", "the private key of that certificate"),
             of("--tls-trust", "FILE", "certificates of the authorities that have signed those of the nodes"),
             of("--tls-check", "node|host|shared", "what the certificates of the nodes name; default: node"),
@@ -624,7 +624,7 @@ final class CommandCatalog {
             new AdminCommand(
                     "store reset-copy",
                     "empties a cluster in a copy of its database, such as a dump for staging",
-                    "Deletes the groups, records, archive and secret that were copied, so that the next instance starts"
+                    "Deletes the groups, records and archive that were copied, so that the next instance starts"
                             + " without the original's sessions and locks. --database must be on the command line. It"
                             + " refuses while a node runs on that database, and if nothing shows that it is a copy."
                             + " Asks for the cluster's name. If it was interrupted, run it again.",
@@ -646,9 +646,9 @@ final class CommandCatalog {
                             + " Options override variables, and variables override the file. 'address', 'database',"
                             + " 'voters' and 'zookeeper' count as one setting, together with the cluster names beside"
                             + " them."
-                            + " Credentials can only be variables or lines: database-username, database-password, "
+                            + " Credentials can only be variables or lines: secret, database-username, database-password, "
                             + "zookeeper-username, zookeeper-password, zookeeper-trust-password and "
-                            + "zookeeper-key-password. The variables of the first four may also begin with "
+                            + "zookeeper-key-password. The variables of the first five may also begin with "
                             + "HANDOVER_. Make a file with credentials readable only for its owner.",
                     all(CLUSTER, ARCHIVE)),
             new AdminCommand(

@@ -61,7 +61,7 @@ final class CopyReset {
         }
         database.deleteState();
         output.print(new CommandResult().with("cluster", cluster).with("groups", groups));
-        output.say("Done. The next instance starts empty, with a secret of its own. Nodes with data directories need"
+        output.say("Done. The next instance starts empty. Nodes with data directories need"
                 + " empty ones. If the instances have an archive outside the database, give them their own.");
         return ExitCode.DONE;
     }

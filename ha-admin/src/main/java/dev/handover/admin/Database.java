@@ -242,7 +242,7 @@ final class Database {
         delete(STORE_TABLE, " AND name LIKE 'm/%'");
     }
 
-    /** Deletes the cluster's archive, secret and records. What the removal of its groups has left stays. */
+    /** Deletes the cluster's archive and records. What the removal of its groups has left stays. */
     void deleteState() throws IOException {
         delete(ARCHIVE_TABLE, "");
         delete(STORE_TABLE, " AND name NOT LIKE 'g/%' AND name NOT LIKE 'r/forgotten:%'");

@@ -41,7 +41,7 @@ interface Host {
      *
      * @param address where other hosts reach it; null if it only dials
      */
-    Transport transport(@Nullable InetSocketAddress address, @Nullable TlsOptions tls);
+    Transport transport(@Nullable InetSocketAddress address, @Nullable TlsOptions tls, @Nullable String secret);
 
     /** Asks a node for its cluster and its store, like {@link Inquiry#ask}. */
     Inquiry.Reply inquire(InetSocketAddress at, @Nullable SSLContext tls, boolean checksHost, Duration timeout)

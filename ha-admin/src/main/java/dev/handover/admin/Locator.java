@@ -4,6 +4,7 @@ import dev.handover.io.internal.IoErrors;
 import dev.handover.netty.TlsOptions;
 import dev.handover.netty.internal.Inquiry.Kind;
 import dev.handover.netty.internal.Inquiry.Reply;
+import dev.handover.netty.internal.ProcessKey;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -19,6 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the cluster's name and its configuration store by asking the node at {@code --address}. */
 final class Locator {
@@ -126,13 +128,7 @@ final class Locator {
     }
 
     private Reply ask(InetSocketAddress at) throws IOException {
-        TlsOptions tls = security.tls();
-        SSLContext context;
-        try {
-            context = tls == null ? null : tls.context();
-        } catch (GeneralSecurityException e) {
-            throw new IOException("the JDK cannot use the certificates: " + e.getMessage(), e);
-        }
+        SSLContext context = context();
         try {
             return security.host().inquire(at, context, security.checksHost(), TIMEOUT);
         } catch (ConnectException e) {
@@ -146,7 +142,30 @@ final class Locator {
                             + " s. Check the host, the port and firewalls, or name another node",
                     e);
         } catch (IOException e) {
-            throw new IOException(tls == null ? noNode(e) : explainTls(at, e), e);
+            if (context == null || security.tls() != null) {
+                throw new IOException(context == null ? noNode(e) : explainTls(at, e), e);
+            }
+            return askWithoutTls(at); // a node says what it requires, and one of preview 12 answers
+        }
+    }
+
+    private @Nullable SSLContext context() throws IOException {
+        TlsOptions tls = security.tls();
+        if (tls == null) {
+            return security.secret() == null ? null : new ProcessKey(security.secret()).context(false);
+        }
+        try {
+            return tls.context();
+        } catch (GeneralSecurityException e) {
+            throw new IOException("the JDK cannot use the certificates: " + e.getMessage(), e);
+        }
+    }
+
+    private Reply askWithoutTls(InetSocketAddress at) throws IOException {
+        try {
+            return security.host().inquire(at, null, false, TIMEOUT);
+        } catch (IOException e) {
+            throw new IOException(noNode(e), e);
         }
     }
 
@@ -160,34 +179,32 @@ final class Locator {
             return "this is a web server, such as the operations port. " + PORT;
         } else if (reply.kind() == Kind.OTHER) {
             return "the program there is no node. " + PORT;
-        } else if (text.contains("prove the secret")) {
-            return "this node answers only with the secret that is kept in its database or ZooKeeper. Give "
-                    + Database.OPTION + " with the application's JDBC URL instead, or --zookeeper";
+        } else if (text.contains("database or ZooKeeper")) {
+            return "this node answers only a tool that uses its database or ZooKeeper. Give " + Database.OPTION
+                    + " with the application's JDBC URL instead, or --zookeeper";
         }
         return "refused: " + text + security.hint(text);
     }
 
     /** Finds out which side has ended a TLS handshake, and why. */
     private String explainTls(InetSocketAddress at, IOException failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof CertificateException) {
-                return "its certificate is not accepted (" + cause.getMessage() + "). Check that it is valid"
-                        + (security.checksHost() ? ", that it names this host," : "")
-                        + " and that --tls-trust has the authority that has signed it";
-            }
-        }
         Reply plain;
         try {
-            plain = security.host()
-                    .inquire(at, null, false, TIMEOUT); // only to explain; its directions are not trusted
+            plain = askWithoutTls(at); // only to explain; its directions are not trusted
         } catch (IOException e) {
             return noNode(failure);
         }
         if (plain.kind() == Kind.HTTP || plain.kind() == Kind.OTHER) {
             return explain(plain);
         } else if (!plain.text().contains("speaks TLS")) {
-            String problem = "this node does not speak TLS";
-            return problem + security.hint(problem);
+            return "this node has no certificate; leave out --tls-certificate, --tls-key and --tls-trust";
+        }
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateException) {
+                return "its certificate is not accepted (" + cause.getMessage() + "). Check that it is valid"
+                        + (security.checksHost() ? ", that it names this host," : "")
+                        + " and that --tls-trust has the authority that has signed it";
+            }
         }
         return "the node does not accept --tls-certificate"
                 + (failure instanceof SSLException ? " (" + failure.getMessage() + ")" : "")

@@ -3,10 +3,12 @@ package dev.handover.admin;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Registration;
+import dev.handover.admin.internal.settings.Setting;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.internal.Environment;
 import dev.handover.netty.TlsOptions;
+import dev.handover.netty.internal.ProcessKey;
 import dev.handover.replication.admin.AdminRefusedException;
 import dev.handover.replication.admin.internal.AdminClient;
 import dev.handover.replication.protocol.internal.Message.AdminVerb;
@@ -43,10 +45,11 @@ final class Nodes implements Closeable {
      * How connections to the nodes are secured.
      *
      * @param host the machine that connects
-     * @param tls null for connections without TLS
+     * @param tls null without certificates
      * @param checksHost whether the certificates of the nodes name their hosts instead of their ids
+     * @param secret that of voters and second sites; null if it is not set
      */
-    record Security(Host host, @Nullable TlsOptions tls, boolean checksHost) {
+    record Security(Host host, @Nullable TlsOptions tls, boolean checksHost, @Nullable String secret) {
         static Security of(Arguments arguments) throws IOException {
             String check = Objects.requireNonNullElse(arguments.get("--tls-check"), "node");
             if (!check.equals("node") && !check.equals("host") && !check.equals("shared")) {
@@ -54,18 +57,20 @@ final class Nodes implements Closeable {
                         "--tls-check '" + check + "' is neither 'node' nor 'host' nor 'shared'");
             }
             if (!arguments.has("--tls-certificate") && !arguments.has("--tls-key") && !arguments.has("--tls-trust")) {
-                return new Security(arguments.host(), null, false);
+                return new Security(
+                        arguments.host(), null, false, ProcessKey.secret(arguments.get(Setting.SECRET.option())));
             }
             TlsOptions tls = TlsOptions.pem(
                     Path.of(arguments.required("--tls-certificate")),
                     Path.of(arguments.required("--tls-key")),
                     Path.of(arguments.required("--tls-trust")));
             TlsOptions.PeerCheck rule = TlsOptions.PeerCheck.valueOf(check.toUpperCase(Locale.ROOT));
-            return new Security(arguments.host(), tls.check(rule), rule == TlsOptions.PeerCheck.HOST);
+            return new Security(arguments.host(), tls.check(rule), rule == TlsOptions.PeerCheck.HOST, null);
         }
 
-        Transport transport() {
-            return host.transport(null, tls);
+        /** Returns a transport that listens at the address, or only dials if that is null. */
+        Transport transport(@Nullable InetSocketAddress address) {
+            return host.transport(address, tls, secret);
         }
 
         /** Returns advice about the TLS options that may have caused the problem; empty if there is none. */
@@ -77,15 +82,11 @@ final class Nodes implements Closeable {
                 return ". If the certificates of the nodes name their hosts, add --tls-check host. If they share one,"
                         + " give that one and --tls-check shared";
             } else if (tls != null) {
-                return problem.contains("does not speak TLS")
-                        ? ". If the nodes have no TLS, leave out --tls-certificate, --tls-key and --tls-trust"
+                return problem.contains("does not speak TLS") || problem.contains("If it has made its own")
+                        ? ". If the nodes have no certificates, leave out --tls-certificate, --tls-key and --tls-trust"
                         : "";
             }
-            return problem.contains("speaks TLS")
-                    ? ". Give --tls-certificate, --tls-key and --tls-trust"
-                    : problem.contains("cannot be reached within")
-                            ? ". If the nodes have TLS, give --tls-certificate, --tls-key and --tls-trust"
-                            : "";
+            return problem.contains("speaks TLS") ? ". Give --tls-certificate, --tls-key and --tls-trust" : "";
         }
     }
 
@@ -135,7 +136,8 @@ final class Nodes implements Closeable {
         for (Member member : members) {
             addresses.put(member.node(), InetSocketAddress.createUnresolved(member.host(), member.port()));
         }
-        client = new AdminClient(access.security().transport(), access.cluster(), addresses, TIMEOUT, access.store());
+        client = new AdminClient(
+                access.security().transport(null), access.cluster(), addresses, TIMEOUT, access.store());
     }
 
     List<Member> members() {

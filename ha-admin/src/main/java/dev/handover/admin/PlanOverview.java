@@ -267,6 +267,8 @@ final class PlanOverview {
                     + (facts.hasVoters()
                             ? " Before you start a voter, set `NODE_CERTIFICATE` and `NODE_KEY` to the PEM files of its node."
                             : ""));
+        } else if (!facts.hasDatabase()) {
+            needs.add("With voters or a second site, the secret of the nodes in the variable `HANDOVER_SECRET`.");
         }
         if (facts.hasDatabase()) {
             needs.add(databaseCredentials(shell));

@@ -250,7 +250,7 @@ final class RecoverCommand implements Operator {
 
     @Override
     public Transport transport(@Nullable InetSocketAddress address) throws IOException {
-        return arguments.host().transport(address, Nodes.Security.of(arguments).tls());
+        return Nodes.Security.of(arguments).transport(address);
     }
 
     @Override

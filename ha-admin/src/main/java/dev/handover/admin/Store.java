@@ -85,8 +85,8 @@ final class Store {
         if (named.isEmpty()) {
             throw new IllegalArgumentException(
                     "--address, --database, --voters or --zookeeper is missing. Give --address"
-                            + " HOST:PORT of any node, or"
-                            + " --database JDBC_URL if the nodes use one. The variable HA_ADMIN_ADDRESS or the file ~/"
+                            + " HOST:PORT of any node with voters, or"
+                            + " --database JDBC_URL or --zookeeper if the nodes use one. The variable HA_ADMIN_ADDRESS or the file ~/"
                             + SettingSources.DEFAULT_FILE + " sets it for all commands");
         } else if (named.size() > 1) {
             throw new IllegalArgumentException(
@@ -153,7 +153,7 @@ final class Store {
         Nodes.Security security = Nodes.Security.of(arguments);
         try {
             return VoterClient.connect(
-                    security.transport(), Nodes.cluster(arguments), arguments.required(VOTERS), TIMEOUT);
+                    security.transport(null), Nodes.cluster(arguments), arguments.required(VOTERS), TIMEOUT);
         } catch (IOException e) {
             String reason = IoErrors.reason(e);
             String advice = e instanceof VotersAwayException away

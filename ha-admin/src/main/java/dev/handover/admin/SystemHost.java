@@ -43,13 +43,16 @@ final class SystemHost implements Host {
     }
 
     @Override
-    public Transport transport(@Nullable InetSocketAddress address, @Nullable TlsOptions tls) {
+    public Transport transport(@Nullable InetSocketAddress address, @Nullable TlsOptions tls, @Nullable String secret) {
         String host = address == null ? "127.0.0.1" : address.getHostString();
         int port = address == null ? 0 : address.getPort();
         // A voter's address may be translated, so this listens on all interfaces, unless it is on loopback.
         NettyTransport.Builder transport = host.matches("localhost|::1|127(\\.[0-9]+){3}")
                 ? NettyTransport.builder(host, port)
                 : NettyTransport.builder().advertisedAddress(host, port);
+        if (secret != null) {
+            transport.secret(secret);
+        }
         return (tls == null ? transport : transport.tls(tls)).build();
     }
 

@@ -153,7 +153,7 @@ class AddressTest {
 
     @Test
     @Tag(Tier.EXTENDED)
-    void shouldFindZooKeeperAndTakeItsPasswordsFromAFile() throws Exception {
+    void shouldTakeZooKeepersPasswordsFromAFileAndLearnNothingFromItsNodes() throws Exception {
         Path stores = ProjectFiles.ROOT.resolve("ha-election/src/test/resources/tls");
         int port = FreePort.next();
         Path server = Files.write(
@@ -179,7 +179,8 @@ class AddressTest {
         Path settings = Files.write(
                 directory.resolve("settings"),
                 List.of(
-                        "address=" + address(a),
+                        "zookeeper=127.0.0.1:" + port,
+                        "cluster=shop",
                         "zookeeper-trust=" + stores.resolve("ca.p12"),
                         "zookeeper-trust-password=secret",
                         "zookeeper-key=" + stores.resolve("client.p12"),
@@ -189,6 +190,9 @@ class AddressTest {
 
         assertThat(succeeded(run("config show --group g --settings " + settings)))
                 .contains("leader: a");
+        assertThat(failed(run("status --address " + address(a))))
+                .contains("or --zookeeper")
+                .doesNotContain("shop");
         assertThat(failed(run("status --address 127.0.0.1:" + port))).contains("Use the port at which the nodes");
     }
 

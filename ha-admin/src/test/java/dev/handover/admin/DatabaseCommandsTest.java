@@ -133,7 +133,6 @@ class DatabaseCommandsTest {
         assertThat(succeed("status")).contains("LEADER", second.id().value());
         succeed("transfer --group g --to " + second.id());
         assertThat(second.status(GROUP).orElseThrow().leader()).isEqualTo(second.id());
-        assertThat(second.records().names().join()).noneMatch(name -> name.contains("secret"));
         try (AdminClient without = new AdminClient(
                 NettyTransport.listen("127.0.0.1", 0),
                 "orders",
@@ -142,7 +141,7 @@ class DatabaseCommandsTest {
                 null)) {
             assertThatThrownBy(() -> without.ask(second.id(), GROUP, AdminVerb.STATUS, ""))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("prove the secret");
+                    .hasMessageContaining("the same secret");
         }
 
         String plan = planWith("topologySpreadConstraints", "commands and reads after the store lease");

@@ -296,8 +296,6 @@ class PostgresCommandsTest {
         ReplicatedLog empty = disposable(staging);
         assertThat(add(empty, 0)).isZero();
         assertThat(empty.status().epoch()).as("fences were copied, too").isGreaterThan(epoch);
-        String secret = "SELECT md5(content) FROM handover_store WHERE name = 'secret'";
-        assertThat(sql(staging, secret)).hasSize(1).isNotEqualTo(sql(url, secret));
         assertThat(add(production, 0)).isEqualTo(7);
         assertThat(production.status().epoch()).isEqualTo(epoch);
         stopNodes();

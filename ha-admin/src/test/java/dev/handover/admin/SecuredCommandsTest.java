@@ -92,7 +92,7 @@ class SecuredCommandsTest {
 
                 Ran plain = Ran.command("", "status", "--zookeeper", zooKeeper.connectString());
                 assertThat(plain.out())
-                        .contains("cannot be reached: refused by a: this node speaks TLS", "Give --tls-certificate")
+                        .contains("cannot be reached: the process there speaks TLS", "Give --tls-certificate")
                         .doesNotContain("LEADER", " within ");
                 assertThat(plain.code()).isEqualTo(Admin.PROBLEMS);
 
@@ -133,12 +133,12 @@ class SecuredCommandsTest {
             assertThat(secured.out()).contains("a: votes").containsPattern("LEADER in epoch \\d+, in sync");
             Ran plain = Ran.command("", "config", "show", "--group", "g", "--voters", voters);
             assertThat(plain.code()).isEqualTo(Admin.FAILED);
-            assertThat(plain.err()).contains("this node speaks TLS", "Give --tls-certificate");
+            assertThat(plain.err()).contains("the process there speaks TLS", "Give --tls-certificate");
         }
     }
 
     @Test
-    void shouldSayThatTheNodesHaveNoTls() throws Exception {
+    void shouldSayThatTheNodesHaveNoCertificates() throws Exception {
         TestNodes.makeCertificates(directory, "ha-admin").succeed();
         try (EmbeddedZooKeeper zooKeeper = TestNodes.startZooKeeper(directory.resolve("zookeeper"));
                 HaNode a = TestNodes.node("a", zooKeeper.connectString(), directory.resolve("data"))
@@ -147,7 +147,7 @@ class SecuredCommandsTest {
             Ran status = status(zooKeeper, "ha-admin");
             assertThat(status.code()).isEqualTo(Admin.PROBLEMS);
             assertThat(status.out())
-                    .contains("cannot be reached: the other side does not speak TLS", "leave out --tls-certificate")
+                    .contains("cannot be reached", "of no authority", "leave out --tls-certificate")
                     .doesNotContain(" within ");
         }
     }

@@ -83,7 +83,7 @@ final class SimulatedHost implements Host {
     }
 
     @Override
-    public Transport transport(InetSocketAddress address, TlsOptions tls) {
+    public Transport transport(InetSocketAddress address, TlsOptions tls, String secret) {
         assertThat(tls).as("TLS is not simulated").isNull();
         return network.transport(process, NAME, address == null ? freePort() : address.getPort());
     }

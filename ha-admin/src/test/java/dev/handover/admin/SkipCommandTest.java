@@ -129,7 +129,7 @@ class SkipCommandTest {
                 .isInstanceOf(ExecutionException.class);
         Await.until("both stop", () -> logs.values().stream()
                 .allMatch(log -> log.status().role() == Role.FAULTED));
-        Matcher index = Pattern.compile("ha-admin (log skip --group g --index (\\d+) --address [0-9.:]+)")
+        Matcher index = Pattern.compile("ha-admin (log skip --group g --index (\\d+) --zookeeper \\S+)")
                 .matcher(String.valueOf(logs.get("a").status().fault()));
         assertThat(index.find()).isTrue();
         long poison = Long.parseLong(index.group(2));

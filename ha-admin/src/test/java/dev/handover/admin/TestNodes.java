@@ -93,11 +93,11 @@ final class TestNodes {
 
     /** Returns a transport on any port. */
     static Transport transport() {
-        return host().transport(null, null);
+        return host().transport(null, null, null);
     }
 
     private static Transport transport(String name, String voters) {
-        return host().transport(InetSocketAddress.createUnresolved("127.0.0.1", port(name, voters)), null);
+        return host().transport(InetSocketAddress.createUnresolved("127.0.0.1", port(name, voters)), null, null);
     }
 
     /** Returns one of the voters, with small files, to be started. */

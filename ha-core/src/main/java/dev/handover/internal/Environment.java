@@ -73,9 +73,6 @@ public interface Environment {
     /** Returns a UUID like {@link UUID#randomUUID}. */
     UUID randomUuid();
 
-    /** Fills the array with bytes that are fit for keys and nonces. */
-    void secretBytes(byte[] into);
-
     // ---- timers and threads
 
     /** Returns the timers for everything that needs no threads of its own. */

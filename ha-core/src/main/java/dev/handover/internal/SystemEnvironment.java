@@ -1,7 +1,6 @@
 package dev.handover.internal;
 
 import dev.handover.Registration;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
@@ -21,11 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The clocks, threads and random numbers of the JVM. */
 final class SystemEnvironment implements Environment {
-
-    /** Created at the first use, because that may take long. */
-    private static final class Secrets {
-        static final SecureRandom RANDOM = new SecureRandom();
-    }
 
     /** A JVM may count from any time, and the protocol core takes 0 for "long ago". The usual systems need no shift. */
     private static final long SHIFT_NANOS = Math.max(0, 1 - System.nanoTime());
@@ -56,11 +50,6 @@ final class SystemEnvironment implements Environment {
     @Override
     public UUID randomUuid() {
         return UUID.randomUUID();
-    }
-
-    @Override
-    public void secretBytes(byte[] into) {
-        Secrets.RANDOM.nextBytes(into);
     }
 
     @Override

@@ -21,6 +21,7 @@ import org.slf4j.Logger;
  */
 final class BackgroundTlsHandler extends SslHandler {
     private static final Logger LOG = Loggers.of("dev.handover.netty.NettyTransport");
+    private static final long CLOSE_NOTIFY_MILLIS = 200;
 
     /** Counts the unfinished tasks of one connection, and drops them when it has been closed. */
     private record Tasks(Channel channel, Executor threads, AtomicInteger unfinished) implements Executor {
@@ -51,6 +52,8 @@ final class BackgroundTlsHandler extends SslHandler {
     private BackgroundTlsHandler(SSLEngine engine, Tasks tasks) {
         super(engine, tasks);
         this.tasks = tasks;
+        setHandshakeTimeoutMillis(0); // the connection has a time-out of its own
+        setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS);
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.handover.io.internal.IoErrors;
 import dev.handover.netty.internal.Inquiry;
 import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Hello;
+import dev.handover.replication.transport.internal.PeerTrust;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -21,7 +22,6 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,17 +35,15 @@ import org.jspecify.annotations.Nullable;
  * A connection, from its first byte to its last: the handshake that {@link Wire} shows, then messages. Confined to the
  * event loop.
  */
-final class Connection extends ChannelInboundHandlerAdapter implements FrameDecoder.Sink {
+final class Connection extends ChannelInboundHandlerAdapter implements FrameDecoder.Sink, Authentication.Outcome {
     private static final int TICKS_PER_SILENCE = 4;
     private static final int MAX_UTF8_BYTES = 3;
     private static final long PART_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private enum Phase {
-        /** Waits until the other side has proved the secret. */
-        PROVING,
         /** Waits for the peer's HELLO. */
         GREETING,
-        /** Waits until the listener can judge the peer's HELLO. */
+        /** Waits until the peer's key and its HELLO can be judged. */
         EXAMINING,
         /** Both sides have sent HELLO. Waits for READY. */
         DECISION,
@@ -68,8 +66,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
     private final FrameDecoder decoder;
     private final SendQueue outbox;
     private final List<GroupOfPeer> groups = new ArrayList<>();
-    private Phase phase;
-    private @Nullable SecretHandshake proof;
+    private final Authentication authentication;
+    private Phase phase = Phase.GREETING;
     /** Whether messages were passed on since the last read was complete. */
     private boolean toldMessages;
 
@@ -94,24 +92,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
         this.hub = hub;
         this.channel = channel;
         this.dialled = dialled;
-        phase = hub.secrets() == null ? Phase.GREETING : Phase.PROVING;
-        decoder = new FrameDecoder(this, phase == Phase.PROVING ? SecretFrames.MAX_FRAME_BYTES : maxGreetingBytes());
+        decoder = new FrameDecoder(this, hub.maxGreetingBytes());
         outbox = new SendQueue(channel, hub.options().maxQueuedBytes(), this::failed);
-        Tls tls = hub.tls();
-        if (tls != null) {
-            InetSocketAddress target = dialled == null ? null : dialled.dial().target();
-            channel.pipeline()
-                    .addLast(tls.handler(
-                            channel,
-                            hub.handshakes(),
-                            target == null ? null : target.getHostString(),
-                            target == null ? 0 : target.getPort()));
+        authentication = new Authentication(hub.forAuthentication(), channel, decoder, this);
+        if (dialled == null) {
+            authentication.accept();
+        } else {
+            Dial dial = dialled.dial();
+            authentication.dial(dialled.id(), Objects.requireNonNull(dial.target()), dial.takeOldAnswer());
         }
         channel.pipeline().addLast(decoder, this);
-    }
-
-    private int maxGreetingBytes() {
-        return Math.min(Wire.MAX_GREETING_BYTES, hub.options().maxFrameBytes());
     }
 
     Channel channel() {
@@ -133,14 +123,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
         return hello;
     }
 
-    /** Returns the random number of the other process; null without a secret, or before it has arrived. */
+    /** Returns a number that only the other process has; null if it has shown none. */
     @Nullable
     UUID otherProcess() {
-        return proof == null ? null : proof.otherProcess();
+        return authentication.otherProcess();
     }
 
     boolean isUnproven() {
-        return phase == Phase.PROVING;
+        return phase != Phase.IDLE && authentication.isPending();
     }
 
     boolean isStanding() {
@@ -178,20 +168,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
         timer = schedule(this::timedOut, hub.options().handshakeTimeout().toNanos());
         if (dialled != null) {
             dialled.dial().active(this);
-        }
-        Secrets secrets = hub.secrets();
-        if (secrets != null) {
-            proof = dialled == null
-                    ? SecretHandshake.accept(secrets, hub.self(), channel)
-                    : SecretHandshake.dial(secrets, dialled.id(), channel);
-        } else if (dialled != null) {
-            greet(dialled.id());
+            authentication.begin(dialled.id());
         }
     }
 
     private void timedOut() {
         if (dialled == null && !heard) {
             phase = Phase.IDLE;
+            decoder.stop();
             hub.keepIdle(this);
             return;
         }
@@ -293,8 +277,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
         WireReader in = new WireReader(body);
         partial = false;
         sawFrame = true;
-        if (phase == Phase.PROVING) {
-            prove(Objects.requireNonNull(proof), type, in);
+        if (authentication.takes(type, in)) {
             return;
         }
         switch (type) {
@@ -326,33 +309,52 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
 
     // ---- handshake
 
-    private void prove(SecretHandshake handshake, int type, WireReader in) throws WireFormatException {
-        SecretHandshake.Result result = handshake.frame(type, in);
-        if (result == SecretHandshake.Result.PROVEN) {
-            phase = Phase.GREETING;
-            decoder.limit(maxGreetingBytes());
-            if (dialled != null) {
-                greet(dialled.id());
-            }
-        } else if (result != SecretHandshake.Result.PENDING) {
-            unproven(handshake.reason(), result == SecretHandshake.Result.TOO_EARLY);
+    @Override
+    public void proven() {
+        if (phase == Phase.GREETING) {
+            greet(Objects.requireNonNull(dialled).id());
         }
     }
 
-    private void unproven(String reason, boolean tooEarly) {
-        if (dialled == null) {
-            refuse(SecretHandshake.REQUIRED);
+    @Override
+    public void unproven(Authentication.Failure failure, String reason) {
+        if (phase == Phase.CLOSED) {
+            return;
+        } else if (dialled == null) {
+            refuse(authentication.requirement());
             hub.stranger(channel, reason);
+            return;
+        } else if (failure == Authentication.Failure.OLD) {
+            dialled.dial().answeredOld();
+            close(reason);
             return;
         }
         dialled.dial().answeredWithoutProof(otherProcess());
-        if (tooEarly) {
+        if (failure == Authentication.Failure.TOO_EARLY) {
             close(reason);
             hub.dialFailed(dialled.id(), reason);
         } else {
-            refuse(SecretHandshake.REQUIRED);
-            hub.rejected(dialled.id(), reason, channel);
+            untrusted(reason);
         }
+    }
+
+    /** Continues if the other side may speak as this node, and refuses it otherwise. */
+    private void whenAdmitted(NodeId speaker, int highestVersion, Runnable next) {
+        phase = Phase.EXAMINING;
+        authentication.admit(speaker, highestVersion, admitted -> {
+            PeerTrust trust = hub.credentials().trust();
+            if (phase != Phase.EXAMINING) {
+                return; // closed meanwhile
+            } else if (admitted) {
+                next.run();
+            } else if (speaker.equals(hub.self()) && trust != null && trust.announcesKeys()) {
+                refuse(hub.refuseOwnId(channel)); // it cannot announce its key while this process has the id
+            } else {
+                unproven(
+                        Authentication.Failure.UNTRUSTED,
+                        "it calls itself " + speaker + ", but " + authentication.requirement());
+            }
+        });
     }
 
     private void greet(NodeId addressee) {
@@ -362,7 +364,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
             frame.writeByte(Wire.HELLO);
             Greeting.encode(hub.greeting(), addressee, frame);
             int length = frame.readableBytes() - Wire.LENGTH_BYTES;
-            if (length > Wire.MAX_GREETING_BYTES || length > hub.options().maxFrameBytes()) {
+            if (length > hub.maxGreetingBytes()) {
                 throw new IllegalStateException(
                         "the greeting takes " + length + " bytes: too many groups for one node");
             }
@@ -380,8 +382,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
             refuse("this is the process that asks");
             return;
         }
-        phase = Phase.EXAMINING;
-        hub.examine(greeting, this::judge);
+        whenAdmitted(greeting.speaker(), greeting.highestVersion(), () -> hub.examine(greeting, this::judge));
     }
 
     private void judge(Greeting greeting) {
@@ -415,13 +416,18 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
         }
     }
 
-    /** Answers a tool that knows only this node's address. With TLS, it needs the certificate of all other requests. */
+    /** Answers a tool that knows only this node's address. It needs the credentials of all other requests. */
     private void inquired(WireReader in) throws WireFormatException {
         if (dialled != null) {
             throw in.error("INQUIRY", "does not belong on a dialled connection");
         }
+        NodeId tool = NodeId.of(NodeId.TOOL + ".inquiry");
+        whenAdmitted(tool, Wire.LOWEST_VERSION, () -> direct(tool));
+    }
+
+    private void direct(NodeId tool) {
         Tls tls = hub.tls();
-        String refusal = tls == null ? null : tls.refusalOf(channel, NodeId.of(NodeId.TOOL + ".inquiry"));
+        String refusal = tls == null ? null : tls.refusalOf(channel, tool);
         byte[] directions = hub.directions().getBytes(StandardCharsets.UTF_8);
         if (refusal != null) {
             refuse(refusal);
@@ -509,7 +515,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
         long now = System.nanoTime();
         boolean paused = now - lastTickNanos > 2 * silence / TICKS_PER_SILENCE; // this process was paused, not the peer
         lastTickNanos = now;
-        if (heard || paused) {
+        if (authentication.hasLapsed(greetedHello().node())) {
+            refuse(authentication.requirement());
+            return;
+        } else if (heard || paused) {
             heard = false;
             lastHeardNanos = now;
         } else if (now - lastHeardNanos >= silence) {
@@ -578,7 +587,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
         }
     }
 
-    /** Closes a connection whose TLS handshake has failed, so that there will be no greeting. */
+    /** Closes a connection whose other side is not trusted, so that there will be no greeting. */
     private void untrusted(String reason) {
         if (end(reason, true)) {
             channel.close();

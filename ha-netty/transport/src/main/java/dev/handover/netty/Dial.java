@@ -55,6 +55,9 @@ final class Dial {
     /** Whether the last attempt was refused at the address of the peer's process. */
     private boolean refusedThere;
 
+    /** Whether the last attempt has met a node of preview 12, so that the next one uses its handshake. */
+    private boolean answeredOld;
+
     private int hastyDials;
     private int shortLives;
 
@@ -156,15 +159,27 @@ final class Dial {
     }
 
     /**
-     * Records that a process has answered the attempt without proving the secret. If it is another process than the
+     * Records that a process has answered the attempt without being trusted. If it is another process than the
      * peer's last one, and has that one's address, then that one has ended.
      *
-     * @param process its random number; null if it has sent none
+     * @param process see {@link Connection#otherProcess}
      */
     void answeredWithoutProof(@Nullable UUID process) {
         if (processAddress.isTakenOver(lastDialled, process)) {
             reportEnd();
         }
+    }
+
+    /** Records that the attempt has met a node of preview 12. */
+    void answeredOld() {
+        answeredOld = true;
+    }
+
+    /** Returns whether the attempt before this one has met a node of preview 12. */
+    boolean takeOldAnswer() {
+        boolean result = answeredOld;
+        answeredOld = false;
+        return result;
     }
 
     /** Records that the dialled connection has ended before it was established. */
@@ -173,6 +188,8 @@ final class Dial {
             connection = null;
             if (rejected) {
                 pauseFor(hub.options().rejectedRedial());
+            } else if (answeredOld) {
+                dial(lastDialled);
             } else if (hastyDials > 0 && ended.hello() == null) {
                 hastyDials--;
                 dial(lastDialled);

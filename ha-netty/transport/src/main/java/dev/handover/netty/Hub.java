@@ -25,7 +25,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -50,8 +49,7 @@ final class Hub {
 
     private final NodeId self;
     private final Options options;
-    private final @Nullable Tls tls;
-    private final @Nullable Secrets secrets;
+    private final Credentials credentials;
     private final Backend backend;
     private final EventLoop loop;
     private final Bootstrap dialer;
@@ -71,16 +69,14 @@ final class Hub {
     Hub(
             NodeId self,
             Options options,
-            @Nullable Tls tls,
-            @Nullable Secrets secrets,
+            Credentials credentials,
             Backend backend,
             EventLoop loop,
             Bootstrap dialer,
             GuardedListener listener) {
         this.self = self;
         this.options = options;
-        this.tls = tls;
-        this.secrets = secrets;
+        this.credentials = credentials;
         this.backend = backend;
         this.loop = loop;
         this.dialer = dialer;
@@ -106,21 +102,22 @@ final class Hub {
         return options;
     }
 
-    /** Returns null without TLS. */
+    /** Returns null without certificates. */
     @Nullable
     Tls tls() {
-        return tls;
+        return credentials.tls();
     }
 
-    /** Returns the threads that compute the handshakes of TLS. */
-    Executor handshakes() {
-        return handshakes;
+    Authentication.Shared forAuthentication() {
+        return new Authentication.Shared(self, credentials, handshakes, maxGreetingBytes());
     }
 
-    /** Returns null if peers need not prove a secret. */
-    @Nullable
-    Secrets secrets() {
-        return secrets;
+    Credentials credentials() {
+        return credentials;
+    }
+
+    int maxGreetingBytes() {
+        return Math.min(Wire.MAX_GREETING_BYTES, options.maxFrameBytes());
     }
 
     NodeId self() {
@@ -384,7 +381,7 @@ final class Hub {
     private boolean closeOldestUnproven() {
         for (Connection connection : connections) {
             if (connection.dialled() == null && connection.isUnproven()) {
-                String reason = "it has not proved the secret, and " + MAX_HANDSHAKES + " handshakes are unfinished";
+                String reason = "it is not authenticated yet, and " + MAX_HANDSHAKES + " handshakes are unfinished";
                 stranger(connection.channel(), reason);
                 connection.close(reason);
                 return true;
@@ -428,11 +425,7 @@ final class Hub {
                     + ": the address is an old or a wrong one, or the name is misspelt in the voters or otherSite setting";
         }
         if (speaker.equals(self)) {
-            listener.duplicate(
-                    self,
-                    "two processes run as node " + self + ": this one, and one that connects from "
-                            + channel.remoteAddress());
-            return refusalOfOwnId(self) + ": ids must be unique, rename one of the two";
+            return refuseOwnId(channel);
         }
         if (dialled != null && !speaker.equals(dialled.id())) {
             return "node " + speaker + " answered where " + dialled.id()
@@ -446,6 +439,15 @@ final class Hub {
         }
         String refusal = listener.refusalOf(hello);
         return refusal == null ? duplicateOf(hello, channel) : refusal;
+    }
+
+    /** Reports another process with this node's id, and returns the refusal. */
+    String refuseOwnId(Channel channel) {
+        listener.duplicate(
+                self,
+                "two processes run as node " + self + ": this one, and one that connects from "
+                        + channel.remoteAddress());
+        return refusalOfOwnId(self) + ": ids must be unique, rename one of the two";
     }
 
     private boolean isThisProcess(@Nullable Hello hello) {

@@ -11,6 +11,7 @@ import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Hello;
 import dev.handover.replication.transport.Transport;
 import dev.handover.replication.transport.TransportListener;
+import dev.handover.replication.transport.internal.PeerTrust;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -53,8 +54,9 @@ import org.slf4j.Logger;
  * listener gets one call at a time for all peers. The transport uses epoll on Linux, and the JDK's selectors elsewhere.
  * Only {@link #start} and {@link #close} block.
  *
- * <p>With a database as the store, peers must prove a secret from it. With other stores and without {@link Builder#tls
- * TLS}, every process that can reach the port is trusted: use it only in a trusted network then.
+ * <p>All connections use mutual TLS. Each process makes its own key, and announces it in the database or ZooKeeper.
+ * Voters and second sites share no such store, so they need a {@linkplain Builder#secret secret} or {@linkplain
+ * Builder#tls certificates}.
  */
 public final class NettyTransport implements Transport, Expiring {
     private static final Logger LOG = Loggers.of(NettyTransport.class);
@@ -75,6 +77,7 @@ public final class NettyTransport implements Transport, Expiring {
     private static final long CLOSE_SLACK_MILLIS = 2000;
 
     private final Options options;
+    private final @Nullable String secret;
     private final LogGate logGate = new LogGate(LOG_AGAIN_NANOS);
     private volatile @Nullable Running running;
     private boolean closeBegun;
@@ -84,12 +87,13 @@ public final class NettyTransport implements Transport, Expiring {
 
     private @Nullable TlsOptions renewed;
     private @Nullable CertificateMonitor watch;
-    private @Nullable Secrets secrets;
+    private @Nullable PeerTrust trust;
     private @Nullable InetSocketAddress defaultAddress;
     private Supplier<CompletableFuture<SortedMap<String, String>>> storeServers =
             () -> CompletableFuture.completedFuture(new TreeMap<>());
 
-    private NettyTransport(Options options) {
+    private NettyTransport(Options options, @Nullable String secret) {
+        this.secret = secret;
         this.options = options;
     }
 
@@ -141,13 +145,17 @@ public final class NettyTransport implements Transport, Expiring {
      * {@inheritDoc}
      *
      * @throws IllegalStateException if it was started before
+     * @throws IllegalArgumentException if the argument is not the object that a node has passed
      */
     @Override
     public synchronized boolean requireSecret(Supplier<List<byte[]>> valid) {
         if (running != null) {
             throw new IllegalStateException(this + " was started before, without this secret: build a new one");
         }
-        secrets = new Secrets(valid);
+        if (!(valid instanceof PeerTrust ofNode)) {
+            throw new IllegalArgumentException("pass the argument of Transport.requireSecret on unchanged");
+        }
+        trust = ofNode;
         return true;
     }
 
@@ -166,6 +174,7 @@ public final class NettyTransport implements Transport, Expiring {
      *
      * @throws IOException if it cannot listen there or choose an address to announce, or with TLS if this node's own
      *     certificate has expired or belongs to another node; the message names the address or the certificate
+     * @throws IllegalArgumentException if the node needs a {@linkplain Builder#secret secret}, and has none
      * @throws IllegalStateException if it was started or closed before
      */
     @Override
@@ -175,8 +184,9 @@ public final class NettyTransport implements Transport, Expiring {
                     "the transport of " + self + " was started or closed before: build a new one");
         }
         TlsOptions secured = renewed == null ? options.tls() : renewed;
-        Tls tls = secured == null ? null : new Tls(self, secured);
         InetSocketAddress listening = options.listening(defaultAddress);
+        Credentials credentials = Credentials.of(self, secured, trust, secret, listening);
+        Tls tls = credentials.tls();
         InetSocketAddress advertised = options.advertised();
         if (advertised == null && options.host() == null) {
             advertised = options.takesHostOf(defaultAddress)
@@ -190,7 +200,7 @@ public final class NettyTransport implements Transport, Expiring {
         LoopThread thread = new LoopThread(self + "-transport");
         EventLoop loop = backend.newLoop(thread);
         GuardedListener guarded = new GuardedListener(self, listener);
-        Hub hub = new Hub(self, options, tls, secrets, backend, loop, dialer(backend, loop), guarded);
+        Hub hub = new Hub(self, options, credentials, backend, loop, dialer(backend, loop), guarded);
         ChannelFuture bound = bind(acceptor(self, backend, loop, hub), listening);
         if (!bound.isSuccess()) {
             loop.shutdownGracefully(0, CLOSE_SLACK_MILLIS, TimeUnit.MILLISECONDS);
@@ -213,7 +223,7 @@ public final class NettyTransport implements Transport, Expiring {
                 self,
                 local,
                 backend,
-                tls == null ? "" : ", TLS",
+                tls == null && credentials.keys() == null ? "" : ", TLS",
                 NetUtil.toSocketAddressString(address.getHostString(), address.getPort()));
     }
 
@@ -528,8 +538,8 @@ public final class NettyTransport implements Transport, Expiring {
         private @Nullable InetSocketAddress advertised;
         private int maxFrameBytes = 16 << 20;
         private long maxQueuedBytes = 64L << 20;
-        private Duration handshakeTimeout = Duration.ofSeconds(2);
-        private Duration tlsHandshakeTimeout = Duration.ofSeconds(30);
+        private Duration connectTimeout = Duration.ofSeconds(2);
+        private Duration handshakeTimeout = Duration.ofSeconds(30);
         private Duration silenceTimeout = Duration.ofSeconds(5);
         private Duration firstRedial = Duration.ofMillis(1);
         private Duration maxRedial = Duration.ofMillis(250);
@@ -537,6 +547,7 @@ public final class NettyTransport implements Transport, Expiring {
         private Duration closeTimeout = Duration.ofSeconds(1);
         private boolean nativeTransport = true;
         private @Nullable TlsOptions tls;
+        private @Nullable String secret;
 
         private Builder(@Nullable String host, int port) {
             this.host = host;
@@ -581,11 +592,11 @@ public final class NettyTransport implements Transport, Expiring {
 
         /**
          * Sets the time-out for connecting, and again for the handshake after it; at most 60 s. The default is 2 s,
-         * and 30 s for a handshake with TLS. Too small: busy nodes cannot connect to each other.
+         * and 30 s for the handshake. Too small: busy nodes cannot connect to each other.
          */
         public Builder handshakeTimeout(Duration timeout) {
             handshakeTimeout = timeout;
-            tlsHandshakeTimeout = timeout;
+            connectTimeout = timeout;
             return this;
         }
 
@@ -629,8 +640,18 @@ public final class NettyTransport implements Transport, Expiring {
         }
 
         /**
-         * Encrypts all connections, and admits only nodes with a certificate; the same on all nodes. By default,
-         * connections are not encrypted, and authenticated only with a database as the store.
+         * Sets the secret by which voters and the nodes of two sites recognise each other: at least 32 random
+         * characters, the same on all nodes. The default is the environment variable {@code HANDOVER_SECRET}. Other
+         * clusters need none, and neither do nodes with {@link #tls}, or the voter {@code self} on loopback.
+         */
+        public Builder secret(String text) {
+            secret = Objects.requireNonNull(text, "secret");
+            return this;
+        }
+
+        /**
+         * Admits only nodes with a certificate of your authority, in place of the keys that processes make themselves.
+         * Set it on all nodes or on none.
          */
         public Builder tls(TlsOptions how) {
             tls = Objects.requireNonNull(how, "how");
@@ -669,21 +690,23 @@ public final class NettyTransport implements Transport, Expiring {
             check(
                     firstRedial.compareTo(maxRedial) <= 0,
                     "first redial pause " + firstRedial + " is above the longest, " + maxRedial);
-            return new NettyTransport(new Options(
-                    host,
-                    port,
-                    advertised,
-                    maxFrameBytes,
-                    maxQueuedBytes,
-                    handshakeTimeout,
-                    tls == null ? handshakeTimeout : tlsHandshakeTimeout,
-                    silenceTimeout,
-                    firstRedial,
-                    maxRedial,
-                    rejectedRedial,
-                    closeTimeout,
-                    nativeTransport,
-                    tls));
+            return new NettyTransport(
+                    new Options(
+                            host,
+                            port,
+                            advertised,
+                            maxFrameBytes,
+                            maxQueuedBytes,
+                            connectTimeout,
+                            handshakeTimeout,
+                            silenceTimeout,
+                            firstRedial,
+                            maxRedial,
+                            rejectedRedial,
+                            closeTimeout,
+                            nativeTransport,
+                            tls),
+                    secret);
         }
 
         private static boolean isWildcard(String host) {

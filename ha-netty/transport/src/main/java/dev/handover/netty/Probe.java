@@ -13,7 +13,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import java.net.InetSocketAddress;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +23,7 @@ import org.slf4j.Logger;
  * handshake is never completed, so the other side, of any release, keeps its present connections. Runs on the event
  * loop.
  */
-final class Probe extends ChannelInboundHandlerAdapter implements FrameDecoder.Sink {
+final class Probe extends ChannelInboundHandlerAdapter implements FrameDecoder.Sink, Authentication.Outcome {
     private static final Logger LOG = Loggers.of(NettyTransport.class);
 
     /**
@@ -39,27 +38,30 @@ final class Probe extends ChannelInboundHandlerAdapter implements FrameDecoder.S
      * @param hello the greeting of the process; null if it has sent none
      * @param refusal why the process has refused the greeting; empty if it has not
      * @param dropped whether the connection was accepted and then closed without an answer
+     * @param old whether it is a node of preview 12, which must be asked without TLS
      */
-    record Answer(@Nullable Hello hello, String refusal, boolean dropped) {
-        static final Answer NONE = new Answer(null, "", false);
-        static final Answer DROPPED = new Answer(null, "", true);
+    record Answer(@Nullable Hello hello, String refusal, boolean dropped, boolean old) {
+        static final Answer NONE = new Answer(null, "", false, false);
+        static final Answer DROPPED = new Answer(null, "", true, false);
+        static final Answer OLD = new Answer(null, "", false, true);
     }
 
     private final Hub hub;
     private final Hello greeting;
     private final NodeId addressee;
-    private final CompletableFuture<Answer> answer = new CompletableFuture<>();
+    private final CompletableFuture<Answer> answer;
+    private final Channel channel;
     private final FrameDecoder decoder;
-    private @Nullable Channel channel;
-    /** Null without a secret, and when it is proved. */
-    private @Nullable SecretHandshake proof;
+    private final Authentication authentication;
 
-    private Probe(Hub hub, Hello greeting, NodeId addressee) {
+    private Probe(Hub hub, Channel channel, Hello greeting, NodeId addressee, CompletableFuture<Answer> answer) {
         this.hub = hub;
+        this.channel = channel;
         this.greeting = greeting;
         this.addressee = addressee;
-        decoder =
-                new FrameDecoder(this, hub.secrets() == null ? Wire.MAX_GREETING_BYTES : SecretFrames.MAX_FRAME_BYTES);
+        this.answer = answer;
+        decoder = new FrameDecoder(this, hub.maxGreetingBytes());
+        authentication = new Authentication(hub.forAuthentication(), channel, decoder, this);
     }
 
     /**
@@ -70,7 +72,15 @@ final class Probe extends ChannelInboundHandlerAdapter implements FrameDecoder.S
      */
     static CompletableFuture<Answer> ask(
             Hub hub, Bootstrap dialer, InetSocketAddress at, Hello greeting, NodeId addressee) {
-        Probe probe = new Probe(hub, greeting, addressee);
+        return ask(hub, dialer, at, greeting, addressee, false)
+                .thenCompose(first -> first.old() && !hub.isClosing()
+                        ? ask(hub, dialer, at, greeting, addressee, true)
+                        : CompletableFuture.completedFuture(first));
+    }
+
+    private static CompletableFuture<Answer> ask(
+            Hub hub, Bootstrap dialer, InetSocketAddress at, Hello greeting, NodeId addressee, boolean old) {
+        CompletableFuture<Answer> answer = new CompletableFuture<>();
         int connectMillis = (int)
                 Math.min(MAX_CONNECT_MILLIS, hub.options().handshakeTimeout().toMillis());
         ChannelFuture dialling = dialer.clone()
@@ -78,25 +88,22 @@ final class Probe extends ChannelInboundHandlerAdapter implements FrameDecoder.S
                 .handler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        Tls tls = hub.tls();
-                        if (tls != null) {
-                            channel.pipeline()
-                                    .addLast(tls.handler(channel, hub.handshakes(), at.getHostString(), at.getPort()));
-                        }
+                        Probe probe = new Probe(hub, channel, greeting, addressee, answer);
+                        probe.authentication.dial(addressee, at, old);
                         channel.pipeline().addLast(probe.decoder, probe);
                     }
                 })
                 .connect(at);
         dialling.addListener((ChannelFutureListener) dialled -> {
             if (dialled.isSuccess()) {
-                dialled.channel().closeFuture().addListener(closed -> probe.answer.complete(Answer.DROPPED));
+                dialled.channel().closeFuture().addListener(closed -> answer.complete(Answer.DROPPED));
             } else {
                 LOG.debug("{}: no process answers at {}", hub.greeting().node(), at, dialled.cause());
-                probe.answer.complete(Answer.NONE);
+                answer.complete(Answer.NONE);
             }
         });
-        probe.answer.whenComplete((given, failure) -> dialling.channel().close());
-        return probe.answer;
+        answer.whenComplete((given, failure) -> dialling.channel().close());
+        return answer;
     }
 
     @Override
@@ -106,42 +113,34 @@ final class Probe extends ChannelInboundHandlerAdapter implements FrameDecoder.S
                         () -> answer.complete(Answer.NONE),
                         hub.options().handshakeTimeout().toNanos(),
                         TimeUnit.NANOSECONDS);
-        channel = context.channel();
-        Secrets secrets = hub.secrets();
-        if (secrets == null) {
-            greet();
-        } else {
-            proof = SecretHandshake.dial(secrets, addressee, context.channel());
-        }
+        authentication.begin(addressee);
     }
 
-    private void greet() {
-        Channel active = Objects.requireNonNull(channel);
-        ByteBuf frame = active.alloc().directBuffer(512);
+    @Override
+    public void unproven(Authentication.Failure failure, String reason) {
+        decoder.stop();
+        answer.complete(failure == Authentication.Failure.OLD ? Answer.OLD : Answer.NONE);
+    }
+
+    @Override
+    public void proven() {
+        ByteBuf frame = channel.alloc().directBuffer(512);
         frame.writeInt(0).writeByte(Wire.HELLO);
         Greeting.encode(greeting, addressee, frame);
         frame.setInt(0, frame.readableBytes() - Wire.LENGTH_BYTES);
-        active.writeAndFlush(frame);
+        channel.writeAndFlush(frame);
     }
 
     @Override
     public void frame(int type, ByteBuf body) throws WireFormatException {
         WireReader in = new WireReader(body);
-        if (proof != null) {
-            if (proof.frame(type, in) == SecretHandshake.Result.PROVEN) {
-                proof = null;
-                decoder.limit(Wire.MAX_GREETING_BYTES);
-                greet();
-            } else {
-                decoder.stop();
-                answer.complete(Answer.NONE);
-            }
+        if (authentication.takes(type, in)) {
             return;
         }
         answer.complete(
                 switch (type) {
-                    case Wire.HELLO -> new Answer(Greeting.decode(in).hello(), "", false);
-                    case Wire.REFUSE -> new Answer(null, in.text("refuse.reason", Wire.MAX_TEXT_BYTES), false);
+                    case Wire.HELLO -> new Answer(Greeting.decode(in).hello(), "", false, false);
+                    case Wire.REFUSE -> new Answer(null, in.text("refuse.reason", Wire.MAX_TEXT_BYTES), false, false);
                     default -> Answer.NONE;
                 });
     }

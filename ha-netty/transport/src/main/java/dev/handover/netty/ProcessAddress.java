@@ -25,7 +25,7 @@ final class ProcessAddress {
 
     /** The incarnation of the last connected process; null if none was connected. */
     private @Nullable UUID process;
-    /** The random number with which that process has proved the secret; null without a secret. */
+    /** See {@link Connection#otherProcess}. */
     private @Nullable UUID number;
     /** Null if unknown. While the first probe is in progress, it is the address of that probe. */
     private @Nullable InetSocketAddress address;
@@ -65,8 +65,8 @@ final class ProcessAddress {
     }
 
     /**
-     * Returns whether another process has answered at the address of the last connected one. A wrong secret does not
-     * show that, because a running peer may have another one for a moment after the database was replaced.
+     * Returns whether another process has answered at the address of the last connected one. A failed proof alone
+     * does not show that: a running peer may have another stored secret for a moment after the database was replaced.
      */
     boolean isTakenOver(@Nullable InetSocketAddress at, @Nullable UUID answering) {
         return number != null && !number.equals(answering) && isAt(at);

@@ -11,8 +11,6 @@ final class SecretFrames {
     static final int PROOF_BYTES = 32;
     /** Maximal number of secrets that one side proves or accepts. */
     static final int MAX_SECRETS = 4;
-    /** Maximal size of a frame before the other side has proved the secret. The longest REFUSE fits. */
-    static final int MAX_FRAME_BYTES = 2048;
 
     /**
      * What one side contributes to the proofs.

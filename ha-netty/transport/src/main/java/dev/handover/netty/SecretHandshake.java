@@ -13,7 +13,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One side of the frames with which both ends of a connection prove the cluster's secret, as shown in {@link Wire}.
+ * One side of the frames with which both ends of a connection prove the stored secret, as shown in {@link Wire}. Only
+ * connections with preview 12 have them.
  * Text from the other side is never used, because it may be a stranger's. Confined to the event loop.
  *
  * <ul>
@@ -23,16 +24,9 @@ import org.jspecify.annotations.Nullable;
  *       dialer choose a common secret after the database was replaced.
  *   <li>A wrong secret is no evidence of a death, because a peer may not have read a new secret yet. Each process
  *       therefore sends a random number. Another number at the address of the last process counts as a refusal.
- *   <li>When 64 handshakes are unfinished, a new connection replaces the oldest one without a proof. So silent
- *       strangers cannot keep peers out.
  * </ul>
  */
 final class SecretHandshake {
-    /** The only text that a stranger is sent. */
-    static final String REQUIRED =
-            "this port admits only processes that prove the secret from their cluster's database or ZooKeeper."
-                    + " Use the same store and cluster name on all nodes, and ha-admin with --database or --zookeeper";
-
     /** The state after a frame. */
     enum Result {
         /** Another frame must follow. */

@@ -40,8 +40,6 @@ final class Tls implements Renewable {
     /** DNS names among a certificate's alternative names (RFC 5280, 4.2.1.6). */
     private static final int DNS_NAME = 2;
 
-    private static final long CLOSE_NOTIFY_MILLIS = 200;
-
     /** The refusal for a peer that does not use TLS. */
     static final String SPOKEN_HERE =
             "this node speaks TLS, the other side does not: switch it on for all nodes or for none";
@@ -105,10 +103,7 @@ final class Tls implements Renewable {
         SSLEngine engine = dialled == null
                 ? inUse.server().newEngine(channel.alloc())
                 : inUse.client().newEngine(channel.alloc(), dialled, port);
-        SslHandler handler = new BackgroundTlsHandler(engine, channel, handshakes);
-        handler.setHandshakeTimeoutMillis(0); // the connection has a time-out of its own
-        handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS);
-        return handler;
+        return new BackgroundTlsHandler(engine, channel, handshakes);
     }
 
     /** Returns why the certificate of the other side does not belong to this node; null if it does. */
@@ -215,7 +210,7 @@ final class Tls implements Renewable {
             }
             if (cause instanceof CertPathBuilderException) {
                 return "the other side's certificate is of no authority that is trusted here (" + cause.getMessage()
-                        + ")";
+                        + "). If it has made its own, give certificates to all nodes or to none";
             }
             if (cause.getCause() == null && cause instanceof CertificateException) {
                 return "the other side's certificate is not accepted: " + cause.getMessage();

@@ -1,6 +1,7 @@
 package dev.handover.netty;
 
 import dev.handover.netty.internal.Inquiry;
+import dev.handover.replication.transport.internal.PeerTrust;
 
 /**
  * Numbers of the wire format. All integers are big-endian, strings are UTF-8 after a two-byte length, and lists follow
@@ -58,7 +59,8 @@ import dev.handover.netty.internal.Inquiry;
  *
  * <p>D closes instead of sending READY if it is already connected with the process that has answered.
  *
- * <p>With a secret, which only clusters in a database have, three frames come first:
+ * <p>All frames are inside TLS; see {@link Authentication}. Version 2, that of preview 12, differs only in this: it has
+ * TLS only with certificates, and with a stored secret, three frames come first:
  *
  * <pre>
  *  D → A  KNOCK
@@ -69,7 +71,7 @@ import dev.handover.netty.internal.Inquiry;
 final class Wire {
     static final int MAGIC = 0x48444F56;
     static final int LOWEST_VERSION = 2;
-    static final int HIGHEST_VERSION = 2;
+    static final int HIGHEST_VERSION = PeerTrust.VERSION_WITH_KEYS;
 
     /** Size of the length, which comes before the type. */
     static final int LENGTH_BYTES = 4;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param host where it listens, also a wildcard address
  * @param directory data directory of the node
  * @param foundsAnyway whether new voters may be founded although the directory has data of groups
- * @param tls null for connections without TLS
+ * @param tls null without certificates
  */
 record WitnessOptions(
         NodeId node,
@@ -33,6 +33,7 @@ record WitnessOptions(
             """
             usage: java -cp CLASSPATH dev.handover.netty.Witness NODE HOST:PORT VOTERS DIRECTORY [OPTION]...
             Votes about the configuration of groups until SIGTERM, and joins none of them.
+            It needs the secret of the other nodes in the variable HANDOVER_SECRET, or certificates.
 
               NODE       its id, one of those in VOTERS
               HOST:PORT  where it listens; the others connect to its address in VOTERS
@@ -40,7 +41,7 @@ record WitnessOptions(
               DIRECTORY  its data. With the id and the directory of a stopped application, it votes in its place
 
               --cluster NAME          as in HaNode.Builder.cluster; default 'default'
-              --tls-certificate FILE  TLS as on the other nodes: its certificate, which names NODE, in PEM
+              --tls-certificate FILE  if the nodes have certificates: its certificate, which names NODE, in PEM
               --tls-key FILE          its private key
               --tls-trust FILE        certificates of the authorities
               --new-store             founds new voters although DIRECTORY has data of groups: for 'ha-admin store

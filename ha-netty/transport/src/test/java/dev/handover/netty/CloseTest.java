@@ -71,7 +71,7 @@ class CloseTest {
     void shouldForgetANameThatIsFoundWhenTheLoopIsGone() throws Exception {
         EventLoop loop = Backend.NIO.newLoop(new LoopThread("late-transport"));
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
-        Hub hub = new Hub(NodeId.of("late"), null, null, null, Backend.NIO, loop, new Bootstrap(), null);
+        Hub hub = new Hub(NodeId.of("late"), null, null, Backend.NIO, loop, new Bootstrap(), null);
         Queue<Throwable> uncaught = new ConcurrentLinkedQueue<>();
         Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
         Thread.setDefaultUncaughtExceptionHandler((thread, thrown) -> uncaught.add(thrown));

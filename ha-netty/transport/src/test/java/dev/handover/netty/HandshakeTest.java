@@ -114,8 +114,8 @@ class HandshakeTest {
     void shouldRefuseAnotherProtocolVersion() throws Exception {
         try (Node a = Node.start("a", true);
                 Stranger later = new Stranger(a.address())) {
-            later.hello("s", "a", "test", UUID.randomUUID(), Wire.MAGIC, 3, 4);
-            assertThat(later.read().text()).contains("s speaks protocol versions 3 to 4, a speaks 2 to 2");
+            later.hello("s", "a", "test", UUID.randomUUID(), Wire.MAGIC, 4, 5);
+            assertThat(later.read().text()).contains("s speaks protocol versions 4 to 5, a speaks 2 to 3");
             assertThat(later.isClosed()).isTrue();
             a.await("rejected", S);
         }

@@ -68,24 +68,27 @@ class TlsTest {
 
     @Test
     @Tag(Tier.SYSTEM)
-    void shouldProveTheSecretInsideTls() throws Exception {
-        try (Node a = withSecret("a", certificates.options("a"));
-                Node b = withSecret("b", certificates.options("b"));
-                Node plain = withSecret("c", null)) {
+    void shouldNeedNoSecretAndExplainToANodeWithoutACertificate() throws Exception {
+        try (Node a = ofVoter("a", settings -> settings.tls(certificates.options("a")));
+                Node b = ofVoter("b", settings -> settings.tls(certificates.options("b")));
+                Node keyed = ofVoter("c", settings -> settings.secret(Trust.SECRET))) {
             b.dial(a);
             a.await("connected", b.id);
             assertThat(Await.get(a.transport.greetingAt(b.id, b.address()))).contains(b.hello());
-            plain.dial(a);
-            assertThat(plain.await("rejected", a.id).detail()).contains(Tls.SPOKEN_HERE);
+            keyed.dial(a);
+            assertThat(keyed.await("rejected", a.id).detail()).contains("give certificates to all nodes or to none");
+            b.dial(a, keyed);
+            assertThat(b.await("rejected", keyed.id).detail()).contains("give certificates to all nodes or to none");
         }
     }
 
-    private static Node withSecret(String id, TlsOptions tls) throws IOException {
-        NettyTransport.Builder settings = NettyTransport.builder("127.0.0.1", 0).handshakeTimeout(Await.LIMIT);
-        Node node = new Node(id, (tls == null ? settings : settings.tls(tls)).build());
-        node.transport.requireSecret(() -> List.of(new byte[32]));
-        node.transport.start(node.id, node);
-        return node;
+    private interface Settings {
+        NettyTransport.Builder apply(NettyTransport.Builder builder) throws Exception;
+    }
+
+    private static Node ofVoter(String id, Settings settings) throws Exception {
+        return Trust.ofVoter()
+                .start(id, settings.apply(NettyTransport.builder("127.0.0.1", 0).secret("")));
     }
 
     private static Append append(byte[] payload) {

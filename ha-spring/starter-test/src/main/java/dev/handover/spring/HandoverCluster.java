@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -71,6 +72,7 @@ public final class HandoverCluster implements ApplicationListener<ApplicationRea
     private final int peers;
     private final GenericApplicationContext context;
     private final Path directory;
+    private final String secret = UUID.randomUUID().toString();
     private final @Nullable TestZooKeeper zooKeeper;
     private final @Nullable HaNode voter;
     private final Map<String, Peer> running = new TreeMap<>();
@@ -102,13 +104,17 @@ public final class HandoverCluster implements ApplicationListener<ApplicationRea
     private HaNode startVoter() {
         HaNode.Builder builder = HaNode.builder(NodeId.of(VOTER))
                 .voters(Voters.SELF)
-                .transport(NettyTransport.listen("127.0.0.1", 0))
+                .transport(loopback())
                 .dataDirectory(directory.resolve(VOTER));
         String cluster = Settings.text(context.getEnvironment(), "handover.cluster");
         if (cluster != null && !cluster.isBlank()) {
             builder.cluster(cluster.strip());
         }
         return builder.start();
+    }
+
+    private NettyTransport loopback() {
+        return NettyTransport.builder("127.0.0.1", 0).secret(secret).build();
     }
 
     /** Returns the setting {@code handover.voters} for all nodes; null if the configuration is in a ZooKeeper. */
@@ -314,9 +320,7 @@ public final class HandoverCluster implements ApplicationListener<ApplicationRea
     Transport transport(String node) {
         NodeId self = NodeId.of(node);
         Transport transport = new CuttableTransport(
-                self,
-                NettyTransport.listen("127.0.0.1", 0),
-                (one, other) -> !one.equals(other) && cuts.contains(Set.of(one, other)));
+                self, loopback(), (one, other) -> !one.equals(other) && cuts.contains(Set.of(one, other)));
         transports.put(node, transport);
         return transport;
     }

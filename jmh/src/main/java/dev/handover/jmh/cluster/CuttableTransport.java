@@ -7,11 +7,13 @@ import dev.handover.replication.transport.Transport;
 import dev.handover.replication.transport.TransportListener;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +55,11 @@ final class CuttableTransport implements Transport {
     @Override
     public void start(NodeId self, TransportListener listener) throws IOException {
         real.start(self, new Listener(listener));
+    }
+
+    @Override
+    public boolean requireSecret(Supplier<List<byte[]>> secrets) {
+        return real.requireSecret(secrets);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.handover.jmh.cluster;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.coordination.VoterStatus;
+import dev.handover.examples.harness.LocalSecret;
 import dev.handover.jmh.copies.Copies;
 import dev.handover.jmh.process.BuilderSettings;
 import dev.handover.jmh.process.Spawned;
@@ -44,7 +45,9 @@ final class FaultReplica {
 
     private FaultReplica(Layout layout, int self, List<String> settings) {
         this.layout = layout;
-        transport = new CuttableTransport(NettyTransport.listen(Layout.HOST, layout.port(self, 1)));
+        transport = new CuttableTransport(NettyTransport.builder(Layout.HOST, layout.port(self, 1))
+                .secret(LocalSecret.VALUE)
+                .build());
         HaNode.Builder builder = HaNode.builder(NodeId.of(HandoverContender.node(self)))
                 .voters(IntStream.range(0, layout.replicas())
                         .mapToObj(i -> HandoverContender.node(i) + "=" + Layout.HOST + ":" + layout.port(i, 1))

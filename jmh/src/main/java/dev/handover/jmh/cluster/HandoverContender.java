@@ -4,6 +4,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.archive.ArchiveStores;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
+import dev.handover.examples.harness.LocalSecret;
 import dev.handover.jmh.copies.Copies;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.Consistency;
@@ -143,7 +144,8 @@ final class HandoverContender implements Contender {
     @Override
     public Server serve(Layout layout, int self) throws Exception {
         Ledger ledger = new Ledger();
-        NettyTransport.Builder transport = NettyTransport.builder(Layout.HOST, layout.port(self, 1));
+        NettyTransport.Builder transport =
+                NettyTransport.builder(Layout.HOST, layout.port(self, 1)).secret(LocalSecret.VALUE);
         if (tls) {
             transport.tls(BenchmarkTls.options(layout));
         }

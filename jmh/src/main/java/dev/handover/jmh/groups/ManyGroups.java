@@ -4,6 +4,7 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
+import dev.handover.examples.harness.LocalSecret;
 import dev.handover.jmh.copies.Copies;
 import dev.handover.jmh.process.LiveHeap;
 import dev.handover.netty.NettyTransport;
@@ -258,7 +259,9 @@ public final class ManyGroups {
         List<NettyTransport> transports = new ArrayList<>();
         try {
             for (int n = 0; n < NODES; n++) {
-                NettyTransport transport = NettyTransport.listen("127.0.0.1", ports.get(n));
+                NettyTransport transport = NettyTransport.builder("127.0.0.1", ports.get(n))
+                        .secret(LocalSecret.VALUE)
+                        .build();
                 transports.add(transport);
                 nodes.add(settings.apply(HaNode.builder(NodeId.of("n" + n))
                                 .transport(transport)

@@ -2,6 +2,7 @@ package dev.handover.jmh.shared;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.examples.harness.LocalSecret;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
@@ -33,7 +34,9 @@ final class SharedNodes implements AutoCloseable {
         for (int i = 0; i < ports.length; i++) {
             nodes.add(HaNode.builder(NodeId.of(String.valueOf(i)))
                     .voters(voters)
-                    .transport(NettyTransport.listen("127.0.0.1", ports[i]))
+                    .transport(NettyTransport.builder("127.0.0.1", ports[i])
+                            .secret(LocalSecret.VALUE)
+                            .build())
                     .dataDirectory(directory.resolve("node-" + i))
                     .commandTimeout(Duration.ofSeconds(20))
                     .failureTimeout(Duration.ofSeconds(5)) // one collection pauses all three nodes

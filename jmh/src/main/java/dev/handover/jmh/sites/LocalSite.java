@@ -3,6 +3,7 @@ package dev.handover.jmh.sites;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Role;
+import dev.handover.examples.harness.LocalSecret;
 import dev.handover.jmh.process.Directories;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.Consistency;
@@ -65,6 +66,7 @@ final class LocalSite implements Site {
                     .voters(place.setting())
                     .transport(
                             NettyTransport.builder(place.host(), node.getValue().getPort())
+                                    .secret(LocalSecret.VALUE)
                                     .build())
                     .dataDirectory(directory.resolve(node.getKey().value()));
             if (place != Place.ALONE) {
@@ -80,7 +82,13 @@ final class LocalSite implements Site {
         }
         replicas = joined;
         admin = new AdminClient(
-                NettyTransport.builder(place.host(), 0).build(), "default", place.nodes(), TIMEOUT, null);
+                NettyTransport.builder(place.host(), 0)
+                        .secret(LocalSecret.VALUE)
+                        .build(),
+                "default",
+                place.nodes(),
+                TIMEOUT,
+                null);
     }
 
     @Override

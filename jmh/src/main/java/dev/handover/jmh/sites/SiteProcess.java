@@ -1,5 +1,6 @@
 package dev.handover.jmh.sites;
 
+import dev.handover.examples.harness.LocalSecret;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.ObjectInputStream;
@@ -30,9 +31,9 @@ final class SiteProcess implements AutoCloseable {
                 SiteProcess.class.getName(),
                 place.name(),
                 directory.toString());
-        process = new ProcessBuilder(Namespace.around(java, place, device))
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+        ProcessBuilder site = new ProcessBuilder(Namespace.around(java, place, device));
+        site.environment().put(LocalSecret.VARIABLE, LocalSecret.VALUE);
+        process = site.redirectError(ProcessBuilder.Redirect.INHERIT).start();
         try {
             results = new ObjectInputStream(process.getInputStream());
         } catch (EOFException e) {

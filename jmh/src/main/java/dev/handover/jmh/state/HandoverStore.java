@@ -2,6 +2,7 @@ package dev.handover.jmh.state;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.examples.harness.LocalSecret;
 import dev.handover.jmh.copies.Copies;
 import dev.handover.jmh.process.BuilderSettings;
 import dev.handover.jmh.process.Ports;
@@ -44,7 +45,9 @@ final class HandoverStore implements Store {
         database.setUrl(PostgresServer.url(place.serverPort()));
         return HaNode.builder()
                 .database(database, "benchmark")
-                .transport(NettyTransport.listen(Ports.HOST, place.port()))
+                .transport(NettyTransport.builder(Ports.HOST, place.port())
+                        .secret(LocalSecret.VALUE)
+                        .build())
                 .temporaryDirectory(place.data());
     }
 
@@ -55,7 +58,9 @@ final class HandoverStore implements Store {
         }
         return HaNode.builder(NodeId.of("n" + place.self()))
                 .voters(voters.toString())
-                .transport(NettyTransport.listen(Ports.HOST, place.port()))
+                .transport(NettyTransport.builder(Ports.HOST, place.port())
+                        .secret(LocalSecret.VALUE)
+                        .build())
                 .dataDirectory(place.data());
     }
 

@@ -11,6 +11,7 @@ import dev.handover.replication.Outbox;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.StateSnapshot;
+import dev.handover.replication.protocol.internal.FeatureLevels;
 import dev.handover.shared.SharedLock;
 import dev.handover.shared.SharedState;
 import java.io.IOException;
@@ -62,14 +63,24 @@ final class SiteNode implements SiteInstance {
         this(name, port, voters, otherSite, second, directory, Await.LIMIT);
     }
 
+    /** Returns a node that keeps the way back to the last release. */
+    static SiteNode withWayBack(
+            String name, int port, String voters, String otherSite, boolean second, Path directory) {
+        HaNode.Builder builder = HaNode.builder(NodeId.of(name)).maxFeatureLevel(FeatureLevels.BARRIER_REASON);
+        return new SiteNode(builder.commandTimeout(Await.LIMIT), port, voters, otherSite, second, directory);
+    }
+
     SiteNode(String name, int port, String voters, String otherSite, boolean second, Path directory, Duration timeout) {
-        node = HaNode.builder(NodeId.of(name))
-                .voters(voters)
+        this(HaNode.builder(NodeId.of(name)).commandTimeout(timeout), port, voters, otherSite, second, directory);
+    }
+
+    private SiteNode(
+            HaNode.Builder builder, int port, String voters, String otherSite, boolean second, Path directory) {
+        node = builder.voters(voters)
                 .otherSite(otherSite)
                 .secondSite(second)
                 .transport(NettyTransport.listen("127.0.0.1", port))
                 .dataDirectory(directory)
-                .commandTimeout(timeout)
                 .start();
         log = node.join(GroupId.of("mails"), mails);
         StateMachine machine = SharedState.stateMachine();

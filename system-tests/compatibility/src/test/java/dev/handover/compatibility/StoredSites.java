@@ -4,6 +4,9 @@ import dev.handover.Await;
 import dev.handover.FreePort;
 import dev.handover.admin.AdminMain;
 import dev.handover.harness.Program;
+import dev.handover.netty.internal.Inquiry;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -77,6 +80,12 @@ final class StoredSites implements AutoCloseable {
         for (SiteInstance node : running.values()) {
             node.awaitReady();
         }
+    }
+
+    /** Returns whether a node answers a process that has no key. */
+    boolean answersStrangers(String name) throws IOException {
+        InetSocketAddress address = new InetSocketAddress("127.0.0.1", ports.get(name));
+        return Inquiry.ask(address, null, false, Await.LIMIT).kind() == Inquiry.Kind.DIRECTIONS;
     }
 
     private String voters(List<String> site) {

@@ -83,6 +83,12 @@ class StoredSitesTest {
                 assertAllHave(sites, written);
                 sites.node(upgraded).snapshot();
             }
+            for (String name : ALL) {
+                Await.until(name + " refuses the old handshake", () -> !sites.answersStrangers(name));
+            }
+            for (String name : ALL) {
+                sites.restart(name, SiteNode::withWayBack);
+            }
             sites.restart("a1", released::startOnSite);
             sites.switchSites(FIRST, SECOND);
             sites.node("b1").write(written++);

@@ -207,8 +207,6 @@ class DisposableInstancesIT extends Testbed {
     void shouldContinueAfterALongOutageAndARestoredBackup() {
         deploy(3, AWAITED_LEASE);
         postgres.backUp(database, database + "_backup");
-        assertThat(postgres.execute(database + "_backup", "DELETE FROM handover_store WHERE name = 'secret'"))
-                .isEqualTo("DELETE 1");
         long stopped = System.nanoTime();
         postgres.stop();
         int leaseSeconds = FULL ? 30 : AWAITED_LEASE;
@@ -228,7 +226,7 @@ class DisposableInstancesIT extends Testbed {
         awaitTokens(System.nanoTime());
         long restored = System.nanoTime();
         postgres.restore(database, database + "_backup");
-        pods.add(1); // it may store another secret before the others have stored theirs again
+        pods.add(1); // it may start before the others have announced their keys again
         Await.until(Pod.TIMEOUT, () -> "a new history", () -> !pods.ledger()
                 .logged("the database was restored from an older state")
                 .isEmpty());

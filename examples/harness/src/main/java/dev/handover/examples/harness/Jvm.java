@@ -22,6 +22,7 @@ public final class Jvm {
     public Jvm(String name, String mainClass) {
         this.name = name;
         this.mainClass = mainClass;
+        builder.environment().put(LocalSecret.VARIABLE, LocalSecret.VALUE);
     }
 
     /** Describes a small JVM that starts quickly, for an instance with the JDK's HTTP server. */

@@ -1,6 +1,7 @@
 package dev.handover.examples.plain;
 
 import java.nio.file.Path;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
@@ -13,6 +14,8 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Tickets {
     private static final String VOTERS = "a=127.0.0.1:7101,b=127.0.0.1:7102,c=127.0.0.1:7103";
+    /** The instances admit only processes with this secret, unless the environment has one. */
+    private static final String SECRET = UUID.randomUUID().toString();
 
     private Tickets() {}
 
@@ -43,6 +46,7 @@ public final class Tickets {
         ProcessBuilder instance = new ProcessBuilder(
                         java, "-Xmx128m", "-cp", classes, Instance.class.getName(), name, voters, directory)
                 .inheritIO();
+        instance.environment().putIfAbsent("HANDOVER_SECRET", SECRET);
         return () -> {
             while (true) {
                 Process process = instance.start();

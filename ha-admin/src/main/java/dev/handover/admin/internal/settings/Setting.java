@@ -12,6 +12,7 @@ public enum Setting {
     ZOOKEEPER(Kind.LOCATION),
     CLUSTER(Kind.NAME),
     NODE_CLUSTER(Kind.NAME),
+    SECRET(Kind.CREDENTIAL),
     TLS_CERTIFICATE(Kind.FILE),
     TLS_KEY(Kind.FILE),
     TLS_TRUST(Kind.FILE),
@@ -70,10 +71,10 @@ public enum Setting {
         return PREFIX + name();
     }
 
-    /** Returns the variable of the application, which the recovery plans of preview 12 name. */
+    /** Returns the variable that the application has for it. The recovery plans of preview 12 name these, too. */
     Optional<String> releasedVariable() {
         return switch (this) {
-            case DATABASE_USERNAME, DATABASE_PASSWORD, ZOOKEEPER_USERNAME, ZOOKEEPER_PASSWORD ->
+            case SECRET, DATABASE_USERNAME, DATABASE_PASSWORD, ZOOKEEPER_USERNAME, ZOOKEEPER_PASSWORD ->
                 Optional.of("HANDOVER_" + name());
             default -> Optional.empty();
         };
@@ -81,7 +82,7 @@ public enum Setting {
 
     /** Returns whether the value must never be shown. */
     public boolean isSecret() {
-        return name().endsWith("PASSWORD");
+        return this == SECRET || name().endsWith("PASSWORD");
     }
 
     /** Returns the setting with this name on a command line. */

@@ -20,17 +20,16 @@ public interface Transport extends AutoCloseable {
     void start(NodeId self, TransportListener listener) throws IOException;
 
     /**
-     * Admits only peers that prove that they know one of the secrets, and proves it to them, before anything else is
-     * sent or believed on any connection. A node whose store is a database calls it before {@link #start}.
+     * Admits only peers that prove that they belong to the cluster, before anything else is sent or believed on any
+     * connection. A node calls it before {@link #start}.
      *
-     * @param secrets returns the secrets that are valid at that moment, at most four, without blocking. While it
-     *     returns none, no peer is admitted. The arrays must not be changed or disclosed
-     * @return false if this transport needs no secret, because no other process can reach it
-     * @throws UnsupportedOperationException if this transport cannot check a secret (the default). The node then
+     * @param secrets the node's credentials. A transport that wraps another one passes this very object on
+     * @return false if this transport needs no proof, because no other process can reach it
+     * @throws UnsupportedOperationException if this transport cannot check its peers (the default). The node then
      *     refuses to start
      */
     default boolean requireSecret(Supplier<List<byte[]>> secrets) {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot check a secret");
+        throw new UnsupportedOperationException(getClass().getName() + " cannot check its peers");
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.handover.NodeId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VoterStatus;
 import dev.handover.internal.Environment;
+import dev.handover.replication.internal.store.ToolTrust;
 import dev.handover.replication.internal.values.VotersAwayException;
 import dev.handover.replication.protocol.internal.Message;
 import dev.handover.replication.recovery.internal.RecoverLine;
@@ -35,7 +36,7 @@ public final class VoterClient {
      * Returns the store that the voters keep, when most of them answer. Blocks until then, at most for the timeout.
      *
      * @param transport a transport for this store alone, not started; it is closed with the store, also if this method
-     *     throws
+     *     throws. It needs the secret of the nodes, or a certificate for the name {@code ha-admin}
      * @param cluster the same as {@code HaNode.Builder.cluster} on the nodes
      * @param voters the same as {@code HaNode.Builder.voters} on the nodes, but with an address also for a single voter
      * @throws IOException if most voters do not answer in time; the message names them with the reasons
@@ -55,6 +56,7 @@ public final class VoterClient {
         Listener listener = new Listener(store, new Hello(cluster, self, environment.randomUuid(), Map.of()));
         store.link(new TransportLink(transport, self, true));
         try {
+            transport.requireSecret(new ToolTrust());
             transport.start(self, listener);
             transport.connectTo(new TreeMap<>(store.addresses()));
             listener.await(environment, timeout);

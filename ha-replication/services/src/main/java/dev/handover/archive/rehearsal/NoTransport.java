@@ -5,13 +5,20 @@ import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Transport;
 import dev.handover.replication.transport.TransportListener;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** The network of a node that runs alone. It opens no socket. */
 final class NoTransport implements Transport {
     @Override
     public void start(NodeId self, TransportListener listener) {
         // there are no connections
+    }
+
+    @Override
+    public boolean requireSecret(Supplier<List<byte[]>> secrets) {
+        return false;
     }
 
     @Override

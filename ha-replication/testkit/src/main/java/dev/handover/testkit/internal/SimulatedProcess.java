@@ -220,11 +220,6 @@ public final class SimulatedProcess implements Environment {
     }
 
     @Override
-    public void secretBytes(byte[] into) {
-        random.nextBytes(into);
-    }
-
-    @Override
     public Scheduler timers() {
         return timers;
     }

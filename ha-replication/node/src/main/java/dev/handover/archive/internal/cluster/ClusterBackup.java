@@ -27,7 +27,7 @@ public record ClusterBackup(ClusterHistory history, Instant at, SortedMap<String
     /** Positions of replicas, reports of nodes, requests that wait for an answer, leases and credentials. */
     private static final Pattern OF_PROCESSES = Pattern.compile(
             "(committed:|stopped:|clock-|profile-|recover:|site:"
-                    + "|blue-green-request:|blue-green:[^:]+:).*|commit-question|elections|restart-waits|secret|curator-namespace|recovered");
+                    + "|blue-green-request:|blue-green:[^:]+:).*|commit-question|elections|restart-waits|secret|tool-keys|curator-namespace|recovered");
 
     /**
      * The value of a record.

@@ -6,19 +6,17 @@ import dev.handover.Registration;
 import dev.handover.ReplicaId;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
-import dev.handover.coordination.MemberAttributes;
 import dev.handover.internal.Environment;
 import dev.handover.replication.admin.AdminRefusedException;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.database.internal.DatabaseOrigin;
 import dev.handover.replication.database.internal.DatabaseRegisters;
 import dev.handover.replication.database.internal.SharedTable;
-import dev.handover.replication.internal.store.ClusterSecret;
+import dev.handover.replication.internal.store.ToolTrust;
 import dev.handover.replication.protocol.internal.Message;
 import dev.handover.replication.protocol.internal.Message.AdminReply;
 import dev.handover.replication.protocol.internal.Message.AdminRequest;
 import dev.handover.replication.protocol.internal.Message.AdminVerb;
-import dev.handover.replication.register.internal.PolledRegisters;
 import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Hello;
 import dev.handover.replication.transport.Transport;
@@ -29,7 +27,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -65,15 +62,15 @@ public final class AdminClient implements AutoCloseable {
     private record Asked(NodeId node, CompletableFuture<AdminReply> answer) {}
 
     /**
-     * Begins to connect to the nodes of this store. If it is a database or the nodes are disposable, this first reads
-     * the secret without which they admit no client. With a database, a node is asked only when it has renewed its row,
+     * Begins to connect to the nodes of this store. If it is a database or ZooKeeper, this first announces
+     * the client's key there. With a database, a node is asked only when it has renewed its row,
      * which shows that the database is not a copy of its own. That takes up to five more seconds with a node that
      * wraps its store.
      *
      * @param transport not started; it is closed with this client, also if this constructor throws
      * @param timeout for connecting, and then for each answer
-     * @param store not closed with this client; null if the nodes have no secret
-     * @throws IOException if the transport cannot listen, or the secret cannot be read
+     * @param store not closed with this client; null if the nodes admit it by the secret or a certificate
+     * @throws IOException if the transport cannot listen, or the key cannot be announced
      */
     public AdminClient(
             Transport transport,
@@ -93,14 +90,16 @@ public final class AdminClient implements AutoCloseable {
                 : null;
         nodes.keySet().forEach(node -> connections.put(node, new CompletableFuture<>()));
         try {
-            if (store != null && (store instanceof PolledRegisters.Holder || isAnyDisposable(store, nodes.keySet()))) {
-                List<byte[]> secrets =
-                        await(ClusterSecret.read(environment, store), timeout, "the cluster's secret cannot be read");
-                if (table != null || !secrets.isEmpty()) {
-                    transport.requireSecret(() -> secrets);
-                }
-            }
+            ToolTrust trust = new ToolTrust();
+            boolean isChecked = transport.requireSecret(trust);
             transport.start(self, new Listener());
+            if (isChecked && store != null) {
+                await(
+                        trust.join(environment, store, members(store)),
+                        timeout,
+                        "the nodes admit ha-admin only if it can write its key to "
+                                + store.description().name() + ", which has not succeeded");
+            }
             transport.connectTo(new TreeMap<>(nodes));
         } catch (IOException | RuntimeException e) {
             transport.close();
@@ -108,16 +107,11 @@ public final class AdminClient implements AutoCloseable {
         }
     }
 
-    private boolean isAnyDisposable(ConfigurationStore store, Set<NodeId> nodes) throws IOException {
-        if (store.voterStatus().isPresent()) {
-            return false;
-        }
+    private List<Member> members(ConfigurationStore store) throws IOException {
         CompletableFuture<List<Member>> first = new CompletableFuture<>();
         Registration watch = store.membership().watch(first::complete);
         try {
-            return await(first, timeout, "the nodes cannot be listed").stream()
-                    .anyMatch(member -> nodes.contains(member.node())
-                            && "true".equals(member.attributes().get(MemberAttributes.DISPOSABLE)));
+            return await(first, timeout, "the nodes cannot be listed");
         } finally {
             watch.close();
         }

@@ -87,11 +87,14 @@ public interface NodeContext {
     /** Returns the shortest options with which {@code ha-admin} reaches the cluster while this node runs. */
     default String toolOptions() {
         String store = store().option();
+        if (!store.startsWith("--voters")) { // such a node answers only a tool that has announced its key there
+            return store.startsWith("--database ")
+                    ? store
+                    : configurationStore().adminOptions();
+        }
         String host = address().getHostString();
-        return store.startsWith("--database ")
-                ? store
-                : "--address " + (host.contains(":") ? "[" + host + "]" : host) + ":"
-                        + address().getPort();
+        return "--address " + (host.contains(":") ? "[" + host + "]" : host) + ":"
+                + address().getPort();
     }
 
     /** Returns why the configuration store does not answer; empty if it does. */

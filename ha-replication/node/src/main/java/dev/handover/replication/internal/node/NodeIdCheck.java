@@ -72,9 +72,8 @@ public final class NodeIdCheck implements DuplicateCheck {
 
     @Override
     public CompletableFuture<Boolean> isRunning(Member other) {
-        // Without the secret, a running process would not answer.
-        return node.secret()
-                .known()
+        return node.trust()
+                .learn(other)
                 .thenCompose(known -> isRunning(other, node.environment().nanoTime(), true));
     }
 
@@ -127,7 +126,7 @@ public final class NodeIdCheck implements DuplicateCheck {
     /**
      * Checks whether another process is registered with the id of this one. Before the first registration of this node,
      * it may then not connect to other nodes. Later, it means that another application has replaced the registration of
-     * this process. With a database, the others admit this node only when it is registered.
+     * this process. With a database or announced keys, the others admit this node only when it is registered.
      *
      * @return whether this node may connect to the others
      */
@@ -143,7 +142,10 @@ public final class NodeIdCheck implements DuplicateCheck {
                 : "two processes run as node " + node.self() + ": this one at " + own.getHostString() + ":"
                         + own.getPort() + ", and one at " + other.host() + ":" + other.port();
         return refusal == null
-                && (unique || other == null && !node.peers().admission().isActive());
+                && (unique
+                        || other == null
+                                && !node.peers().admission().isActive()
+                                && !node.trust().needsAnnouncement());
     }
 
     /**

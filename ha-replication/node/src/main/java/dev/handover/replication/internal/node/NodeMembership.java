@@ -196,6 +196,7 @@ public final class NodeMembership {
 
     private SortedMap<String, String> attributes() {
         TreeMap<String, String> all = new TreeMap<>(node.options().attributes());
+        node.trust().announceIn(all);
         Set<GroupId> unwanted = new TreeSet<>(declined);
         unwanted.addAll(stopped);
         // With more, the node would decline all its groups.

@@ -25,8 +25,8 @@ import dev.handover.replication.internal.settings.NodeOptions;
 import dev.handover.replication.internal.settings.OtherSite;
 import dev.handover.replication.internal.slowness.SlownessMonitor;
 import dev.handover.replication.internal.status.EventLog;
-import dev.handover.replication.internal.store.ClusterSecret;
 import dev.handover.replication.internal.store.CommitAnswers;
+import dev.handover.replication.internal.store.NodeTrust;
 import dev.handover.replication.internal.threads.NodeLoop;
 import dev.handover.replication.internal.threads.PauseDetector;
 import dev.handover.replication.internal.threads.SnapshotThread;
@@ -83,7 +83,7 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
     private final ColourClaims colours;
     private final @Nullable SitePeers sitePeers;
     private final @Nullable SiteStart siteStart;
-    private final ClusterSecret secret;
+    private final NodeTrust trust;
     private final Peers peers;
     private final Vetoes vetoes = new Vetoes(this::reportVetoes);
     private final CheckLog checkLog = new CheckLog();
@@ -98,7 +98,8 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
             ConfigurationStore configurationStore,
             Path directory,
             LogStores logStores,
-            Journals journals) {
+            Journals journals,
+            boolean keepsWayBack) {
         environment = Environment.of(directory);
         colours = new ColourClaims(environment);
         SharedResources.of(environment).take(transport, configurationStore);
@@ -124,7 +125,7 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
         OtherSite other = options.topology().otherSite();
         sitePeers = other == null ? null : new SitePeers(environment, self, other, transport, configurationStore);
         siteStart = sitePeers == null ? null : new SiteStart(self, sitePeers, configurationStore);
-        secret = new ClusterSecret(environment, self);
+        trust = new NodeTrust(self, options, keepsWayBack, configurationStore, directory);
         peers = new Peers(this);
     }
 
@@ -154,7 +155,7 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
 
     public void start() throws IOException {
         FrameLimits.check(options, transport, configurationStore);
-        secret.guard(configurationStore, options.hasStoreLease(), transport);
+        trust.guard(transport);
         transport.storeServers(configurationStore::servers);
         events.subscribe(new EventLog(electionLines));
         events.subscribe(drains::happened);
@@ -162,6 +163,7 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
         events.subscribe(startPhase);
         threads.start();
         transport.start(self, peers);
+        trust.start(peers::isPresent);
         peers.start();
         membership.start();
         storeWatch.start();
@@ -175,7 +177,7 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
     void unwatch() {
         startPhase.cancel();
         commitAnswers.close();
-        secret.close();
+        trust.close();
         if (sitePeers != null) {
             sitePeers.close();
         }
@@ -231,8 +233,8 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
         return slowness;
     }
 
-    ClusterSecret secret() {
-        return secret;
+    NodeTrust trust() {
+        return trust;
     }
 
     JoinedReplicas joined() {

@@ -221,6 +221,7 @@ public final class Peers implements TransportListener {
     synchronized void members(List<Member> members) {
         Set<GroupId> affected = MemberChange.groupsIfOnlyThose(this.members, members);
         this.members = List.copyOf(members);
+        node.trust().learn(members);
         histories.members(this.members);
         Map<NodeId, InetSocketAddress> named = new TreeMap<>();
         for (Member announced : members) {

@@ -1,6 +1,7 @@
 package dev.handover.replication.internal.recover;
 
 import dev.handover.NodeId;
+import dev.handover.replication.internal.store.ToolTrust;
 import dev.handover.replication.protocol.internal.Message;
 import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Hello;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A board for voters. The deciding process listens at the address of its stopped node, which the other hosts can reach
- * anyway. All processes are tools, so with TLS they use the certificate of {@code ha-admin}.
+ * anyway. All processes are tools, so they use the secret, or the certificate of {@code ha-admin}.
  */
 final class NetworkBoard implements Board, TransportListener {
     private static final NodeId DECIDER = NodeId.of(NodeId.TOOL + ".recover");
@@ -50,6 +51,7 @@ final class NetworkBoard implements Board, TransportListener {
         Transport transport = operator.transport(decides ? address : null);
         NetworkBoard board = new NetworkBoard(transport, new Hello(settings.cluster(), self, process, Map.of()));
         try {
+            transport.requireSecret(new ToolTrust());
             transport.start(self, board);
             transport.connectTo(decides ? Map.of() : Map.of(DECIDER, address));
             return board;

@@ -117,8 +117,8 @@ public sealed interface Topology {
                             + " followers; remove the setting");
             refuse(
                     otherSite != null && store == Store.DATABASE,
-                    "otherSite does not work with a database as the store, because each site would have a secret of"
-                            + " its own and refuse the other. Use voters or ZooKeeper at both sites, or remove"
+                    "otherSite does not work with a database as the store, because a node admits only peers that"
+                            + " have a row in its own table. Use voters or ZooKeeper at both sites, or remove"
                             + " otherSite and copy the archive to the other site");
         }
     }

@@ -120,7 +120,7 @@ public final class PeerAdmission {
             return "node " + peer.node() + " is admitted when it renews its row, within"
                     + " 5 s. If this lasts, it has lost the database, or one of the two uses a copy of the database";
         }
-        return "node " + peer.node() + " knows the secret, but is not registered in the database of node " + self
+        return "node " + peer.node() + " is not registered in the database of node " + self
                 + ". If this lasts, one of the two uses a copy of the database. " + DatabaseOrigin.ADVICE;
     }
 }

@@ -100,10 +100,10 @@ public record Observation(
                         : lost.stream().map(NodeId::value).collect(Collectors.joining(",", " --lost ", ""))));
     }
 
-    /** Replaces the voters or ZooKeeper in a command line by one node, if its release can name them. */
+    /** Replaces the voters in a command line by one node, if its release can name them. */
     String shortened(String commandLine) {
         String store = facts.adminOptions().replaceFirst(" --tls-.*", "");
-        if (!store.startsWith("--voters ") && !store.startsWith("--zookeeper ")) {
+        if (!store.startsWith("--voters ")) {
             return commandLine;
         }
         return facts.profiles().values().stream()

@@ -10,6 +10,7 @@ import dev.handover.spring.internal.properties.HandoverProperties;
 import dev.handover.spring.internal.properties.VoterSetting;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.springframework.beans.factory.DisposableBean;
@@ -44,6 +45,7 @@ public final class LiveVoters implements DisposableBean {
             voters = properties.requiredNodeId() + "=" + properties.address().host() + ":" + port;
         }
         NettyTransport.Builder transport = NettyTransport.builder("127.0.0.1", 0); // nobody connects to a rehearsal
+        Optional.ofNullable(properties.transport().secret()).ifPresent(transport::secret);
         String bundle = properties.ssl().bundle();
         if (bundle != null) {
             transport.tls(new TransportTls(bundle, bundles.getIfAvailable()).options(PeerCheck.NODE));

@@ -142,7 +142,7 @@ import org.springframework.util.unit.DataSize;
  * @param archive An archive is a continuous copy of the groups in another place. See docs/operations/archive.md.
  * @param zookeeper ZooKeeper as the configuration store. See docs/operations/zookeeper.md.
  * @param transport Connections between the nodes.
- * @param ssl TLS between the nodes, and on handover.election.fast-take-over. See docs/operations/security.md.
+ * @param ssl Your own certificates for TLS between the nodes, and on handover.election.fast-take-over. See docs/operations/security.md.
  * @param election An election without a log, which needs ZooKeeper. See
  *     docs/operations/zookeeper.md#an-election-without-a-log.
  * @param blueGreen Switches between two versions under load. See docs/guides/blue-green.md.
@@ -747,13 +747,17 @@ public record HandoverProperties(
      *     on which this node listens.
      * @param maxFrameSize Largest message between nodes. It must be larger than handover.max-command-size. Default:
      *     16MB.
+     * @param secret Secret by which voters and the nodes of two sites recognise each other: at least 32 random
+     *     characters, the same on all nodes. They need it unless handover.ssl.bundle is set. Default: the environment
+     *     variable HANDOVER_SECRET.
      */
     public record Transport(
             @Nullable String host,
             @Nullable String port,
             @Nullable String advertisedHost,
             @Nullable Integer advertisedPort,
-            @Nullable DataSize maxFrameSize) {
+            @Nullable DataSize maxFrameSize,
+            @Nullable String secret) {
         public Transport {
             PropertyValues.checkSize("handover.transport.max-frame-size", maxFrameSize, Integer.MAX_VALUE, "16MB");
             host = PropertyValues.stripped(host);

@@ -25,6 +25,7 @@ public final class NodePropertyMapper {
         if (advertisedHost != null) {
             builder.advertisedAddress(advertisedHost, advertisedPort == null ? 0 : advertisedPort);
         }
+        ifSet(settings.secret(), builder::secret);
         ifSet(settings.maxFrameSize(), size -> builder.maxFrameBytes(Math.toIntExact(size.toBytes())));
         return builder;
     }

@@ -41,6 +41,7 @@ public final class PropertyNames {
             Map.entry("acceptDifferenceFrom", "handover.accept-difference-from"),
             Map.entry("segmentBytes", "handover.storage.segment-size"),
             Map.entry("reserveBytes", "handover.storage.reserve"),
+            Map.entry("secret", "handover.transport.secret"),
             Map.entry("host", "handover.transport.host"),
             Map.entry("advertised port", "handover.transport.advertised-port"),
             Map.entry("maxFrameBytes", "handover.transport.max-frame-size"),

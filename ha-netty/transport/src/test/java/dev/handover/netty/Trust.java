@@ -1,0 +1,91 @@
+package dev.handover.netty;
+
+import dev.handover.Await;
+import dev.handover.NodeId;
+import dev.handover.replication.transport.internal.PeerTrust;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** A node's trust, whose store is a map from fingerprints to nodes. */
+final class Trust implements PeerTrust {
+    static final String SECRET = "s".repeat(32);
+
+    /** Null for a voter. */
+    private final Map<String, NodeId> store;
+
+    volatile boolean writes = true;
+    volatile boolean acceptsOld;
+    volatile List<byte[]> storedSecrets = List.of();
+    private NodeId self;
+
+    Trust(Map<String, NodeId> store) {
+        this.store = store;
+    }
+
+    static Trust ofVoter() {
+        return new Trust(null);
+    }
+
+    Node start(String id, NettyTransport.Builder settings) throws IOException {
+        Node node = new Node(
+                id,
+                settings.handshakeTimeout(Await.LIMIT)
+                        .rejectedRedial(Duration.ofMillis(50))
+                        .closeTimeout(Duration.ofMillis(50))
+                        .build());
+        self = node.id;
+        node.transport.requireSecret(this);
+        node.transport.start(node.id, node);
+        return node;
+    }
+
+    @Override
+    public SecretUse secretUse() {
+        return store == null ? SecretUse.REQUIRED : SecretUse.NONE;
+    }
+
+    @Override
+    public boolean announcesKeys() {
+        return store != null;
+    }
+
+    @Override
+    public void ownKey(String fingerprint) {
+        if (store != null && writes) {
+            store.put(fingerprint, self);
+        }
+    }
+
+    @Override
+    public boolean knows(String fingerprint) {
+        return store != null && store.containsKey(fingerprint);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> isAnnounced(NodeId node, String fingerprint) {
+        return CompletableFuture.completedFuture(store != null && node.equals(store.get(fingerprint)));
+    }
+
+    @Override
+    public boolean isOld(NodeId node) {
+        return false;
+    }
+
+    @Override
+    public boolean acceptsOld(NodeId node) {
+        return acceptsOld;
+    }
+
+    @Override
+    public boolean usesStoredSecret() {
+        return !storedSecrets.isEmpty();
+    }
+
+    @Override
+    public List<byte[]> get() {
+        return storedSecrets;
+    }
+}
