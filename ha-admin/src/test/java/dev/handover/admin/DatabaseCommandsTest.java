@@ -144,10 +144,10 @@ class DatabaseCommandsTest {
                     .hasMessageContaining("the same secret");
         }
 
-        String plan = planWith("topologySpreadConstraints", "commands and reads after the store lease");
-        assertThat(admin("risks").out()).contains("acknowledged writes can be lost");
+        String plan = planWith("topologySpreadConstraints", "all calls after the store lease");
+        assertThat(admin("risks").out()).doesNotContain("acknowledged writes can be lost");
         assertThat(plan)
-                .contains(PlanDisposable.ALL, "can lack the last writes")
+                .contains(PlanDisposable.ALL, "has every write")
                 .doesNotContain("ZooKeeper", "voter", "data directory", "force-recover");
         assertThat(admin("group forget g --yes-i-lose-data g").err()).contains("runs with group g");
         stopNodes();

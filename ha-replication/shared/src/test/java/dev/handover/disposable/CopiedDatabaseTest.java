@@ -63,6 +63,7 @@ class CopiedDatabaseTest {
 
     @Test
     void shouldReconnectKnownPeersWithoutTheDatabaseOrTheirRows() {
+        pods.writesThrough = false;
         SimulatedDatabase.Backup empty = pods.database.backup();
         List<Pod> both = pods.start(2);
         pods.database.restore(empty);

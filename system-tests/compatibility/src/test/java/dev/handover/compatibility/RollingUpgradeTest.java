@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
+import dev.handover.netty.internal.Inquiry;
 import dev.handover.replication.protocol.internal.FeatureLevels;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,6 +89,17 @@ class RollingUpgradeTest {
         Await.until(
                 "the group uses the formats of this release",
                 () -> running.get("a").featureLevel() == FeatureLevels.NEWEST);
+        for (Instance instance : running.values()) {
+            Await.until("the old handshake is refused", LIMIT, () -> refusesOldHandshake((NodeInstance) instance));
+        }
+    }
+
+    private static boolean refusesOldHandshake(NodeInstance instance) {
+        try {
+            return Inquiry.ask(instance.address(), null, false, LIMIT).kind() == Inquiry.Kind.REFUSAL;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** The released leader answers before its record is committed. A follower of today applies only after that. */
