@@ -15,12 +15,17 @@ final class ClaimApplication extends ZooKeeperOperation<String> {
     private final ZooKeeperSession session;
     private final String path;
     private final List<String> names;
+    private final boolean creates;
 
-    /** @param names under which the application is admitted. It claims with the first, which is empty if it has none */
-    ClaimApplication(ZooKeeperSession session, Paths paths, List<String> names) {
+    /**
+     * @param names under which the application is admitted. It claims with the first, which is empty if it has none
+     * @param creates whether a missing claim is created
+     */
+    ClaimApplication(ZooKeeperSession session, Paths paths, List<String> names, boolean creates) {
         super("claim of " + paths.root());
         this.session = session;
         this.names = names;
+        this.creates = creates;
         path = paths.root() + "/application";
     }
 
@@ -29,13 +34,17 @@ final class ClaimApplication extends ZooKeeperOperation<String> {
         ZooKeeperRequests.syncAndRead(zooKeeper, path, (rc, p, context, data, stat) -> {
             switch (Code.get(rc)) {
                 case OK -> complete(refusal(data));
-                case NONODE -> create(zooKeeper);
+                case NONODE -> missing(zooKeeper);
                 default -> trouble(Code.get(rc), path);
             }
         });
     }
 
-    private void create(ZooKeeper zooKeeper) {
+    private void missing(ZooKeeper zooKeeper) {
+        if (!creates) {
+            complete("");
+            return;
+        }
         zooKeeper.create(
                 path,
                 names.get(0).getBytes(StandardCharsets.UTF_8),

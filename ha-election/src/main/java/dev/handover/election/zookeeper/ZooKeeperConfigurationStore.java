@@ -32,6 +32,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.AddWatchMode;
@@ -359,26 +360,46 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
      */
     CompletableFuture<Boolean> claim(GroupId group, ReplicaId replica, String cluster, boolean isElection) {
         return claimCluster()
-                .thenCompose(refusal -> refusal.isEmpty()
-                        ? unlessInDefaultCluster(group)
-                        : CompletableFuture.failedFuture(new StoreRefusedException(refusal)))
+                .thenAccept(ZooKeeperConfigurationStore::requireAdmitted)
+                .thenCompose(admitted -> unlessInDefaultCluster(group))
                 .thenCompose(own -> session.submit(new ClaimGroup(session, paths, group, replica, cluster, isElection)))
-                .thenCompose(
-                        claimed -> membership.undisputed(replica.node(), group).thenApply(alone -> claimed));
+                .thenCompose(claimed -> membership
+                        .undisputed(replica.node(), group)
+                        .thenCompose(alone -> claimApplication(true))
+                        .thenAccept(ZooKeeperConfigurationStore::requireAdmitted)
+                        .thenApply(admitted -> claimed));
     }
 
+    private static void requireAdmitted(String refusal) {
+        if (!refusal.isEmpty()) {
+            throw new CompletionException(new StoreRefusedException(refusal));
+        }
+    }
+
+    /** A refused application must leave no claim. So if there are groups, one of them must admit it first. */
     private CompletableFuture<String> claimCluster() {
+        return claimApplication(false)
+                .thenCompose(refusal -> refusal.isEmpty() && namespace != null
+                        ? namespace.make(records)
+                        : CompletableFuture.completedFuture(refusal))
+                .thenCompose(refusal -> refusal.isEmpty() && !unclaimed.isEmpty()
+                        ? session.submit(new ListChildren(session, paths.groups()))
+                                .thenCompose(groups -> claimApplication(groups.isEmpty()))
+                        : CompletableFuture.completedFuture(refusal));
+    }
+
+    private CompletableFuture<String> claimApplication(boolean creates) {
         List<String> names = unclaimed;
-        CompletableFuture<String> application = names.isEmpty()
-                ? CompletableFuture.completedFuture("")
-                : session.submit(new ClaimApplication(session, paths, names));
-        return application.thenCompose(refusal -> {
-            if (!refusal.isEmpty()) {
-                return CompletableFuture.completedFuture(refusal);
-            }
-            unclaimed = List.of();
-            return namespace == null ? CompletableFuture.completedFuture("") : namespace.make(records);
-        });
+        if (names.isEmpty()) {
+            return CompletableFuture.completedFuture("");
+        }
+        return session.submit(new ClaimApplication(session, paths, names, creates))
+                .thenApply(refusal -> {
+                    if (creates && refusal.isEmpty()) {
+                        unclaimed = List.of();
+                    }
+                    return refusal;
+                });
     }
 
     /** An application that gives up its disks must not elect a second leader for its jobs under a new path. */

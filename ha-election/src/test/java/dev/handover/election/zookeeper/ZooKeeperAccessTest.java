@@ -303,6 +303,35 @@ class ZooKeeperAccessTest {
     }
 
     @Test
+    void shouldLeaveNoClaimOfAnApplicationThatAGroupRefuses() throws Exception {
+        boot(named("/older", "shop").cluster("handover")); // leaves no claim, as preview 12
+
+        assertThat(refusal(named("/older", "payroll"))).isEmpty();
+        try (ConfigurationStore payroll = named("/older", "payroll").build().forNode(A.node(), "payroll")) {
+            assertThatThrownBy(() -> Await.get(payroll.recordBoot(GROUP, A, 1)))
+                    .hasMessageContaining("belongs to cluster 'default'");
+        }
+
+        boot(named("/older", "shop"));
+        assertThat(refusal(named("/older", "payroll"))).contains("belongs to the application 'shop'");
+    }
+
+    @Test
+    void shouldLeaveNoClaimOfAnApplicationWithAnotherNamespace() throws Exception {
+        var shop = named("/spaces", "shop");
+        var payroll = named("/spaces", "payroll");
+        var older = named("/spaces", "shop").cluster("handover");
+        shop.internals().namespace = "shop";
+        older.internals().namespace = "shop";
+        payroll.internals().namespace = "payroll";
+        assertThat(refusal(older)).isEmpty();
+
+        assertThat(refusal(payroll)).contains("Curator namespace");
+
+        assertThat(refusal(shop)).isEmpty();
+    }
+
+    @Test
     void shouldLetARenamedApplicationKeepItsGroupsAfterTheStepInTheRefusal() throws Exception {
         boot(named("/renamed", "shop"));
         String path = refusal(named("/renamed", "store")).replaceFirst(".*zkCli.sh: delete ", "");
@@ -316,6 +345,7 @@ class ZooKeeperAccessTest {
             assertThat(Await.get(store.internals().claimCluster())).isEmpty();
             assertThat(Await.get(store.groups())).containsExactly(GROUP);
         }
+        boot(named("/renamed", "store"));
         assertThat(refusal(named("/renamed", "shop"))).contains("belongs to the application 'store'");
     }
 
