@@ -6,11 +6,11 @@ import dev.handover.evidence.internal.RecordFile;
 import dev.handover.evidence.internal.SignedCheckpoint;
 import dev.handover.io.internal.FileSystemRules;
 import dev.handover.io.internal.IoErrors;
+import dev.handover.io.internal.PrivateDirectories;
 import dev.handover.logging.internal.Loggers;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -49,7 +49,7 @@ final class FailoverFile implements AutoCloseable {
         this.candidate = candidate;
         this.key = key;
         try {
-            Files.createDirectories(directory);
+            PrivateDirectories.createIfMissing(directory);
         } catch (IOException e) {
             throw new IOException(
                     "cannot create the directory " + directory + " for records of failovers: " + IoErrors.reason(e)

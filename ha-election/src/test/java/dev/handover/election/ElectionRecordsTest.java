@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Candidates record in local files how the leadership changed. */
@@ -159,6 +162,17 @@ class ElectionRecordsTest {
         Records.LeaderNode node =
                 leader == null ? null : new Records.LeaderNode(change.epoch(), leader, change.instance(), "");
         return new View(1, 0, change, 1, 1, node, 1, null, 0, 0, List.of(), List.of());
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "it has no POSIX permissions")
+    void shouldKeepOtherUsersOutOfADirectoryThatItCreates() throws Exception {
+        Path records = directory.resolve("records");
+
+        new FailoverFile(records, "/jobs/billing", "a", null).close();
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(records)))
+                .endsWith("---");
     }
 
     @Test

@@ -22,6 +22,7 @@ public final class PrivateDirectories {
     private static final int OTHERS = 07;
     private static final int OTHERS_WRITE = 02;
     private static final AtomicBoolean WARNED = new AtomicBoolean();
+    private static final AtomicBoolean WARNED_OF_SHARED = new AtomicBoolean();
 
     private PrivateDirectories() {}
 
@@ -40,7 +41,7 @@ public final class PrivateDirectories {
         close(directory, 0);
     }
 
-    /** Does the same, unless all users may write there, as is needed between hosts without a common group. */
+    /** Does the same, but only warns once if all users may write there, as hosts without a common group need to. */
     public static void closeUnlessShared(Path directory) {
         close(directory, OTHERS_WRITE);
     }
@@ -50,6 +51,11 @@ public final class PrivateDirectories {
             int mode = hasModes(directory) ? (Integer) Files.getAttribute(directory, MODE) : 0;
             if ((mode & OTHERS) != 0 && (mode & unless) == 0) {
                 Files.setAttribute(directory, MODE, mode & PERMISSIONS & ~OTHERS);
+            } else if ((mode & unless) != 0 && !WARNED_OF_SHARED.getAndSet(true)) {
+                LOG.warn(
+                        "Every user may read and change {}. Give the users of all nodes a common group, and run"
+                                + " 'chmod o=' on it and on Handover's directories beside it",
+                        directory);
             }
         } catch (IOException e) {
             if (!WARNED.getAndSet(true)) {

@@ -7,6 +7,7 @@ import dev.handover.io.internal.ProcessLock;
 import dev.handover.logging.internal.Loggers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,6 +81,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
     private EmbeddedZooKeeper(Builder builder, Path dataDirectory) throws IOException {
         this.dataDirectory = dataDirectory;
         PrivateDirectories.createIfMissing(dataDirectory);
+        PrivateDirectories.close(Files.createDirectories(dataDirectory.resolve("version-2"))); // has ZooKeeper's files
         lock = lock(dataDirectory);
         try {
             if (System.getProperty("zookeeper.preAllocSize") == null) {

@@ -13,12 +13,16 @@ import dev.handover.coordination.CasOutcome;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import org.apache.zookeeper.util.ServiceUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag(Tier.SYSTEM)
@@ -52,6 +56,25 @@ class EmbeddedZooKeeperTest {
                 assertThatThrownBy(() -> dial(server.clientPort())).isInstanceOf(IOException.class);
             }
         }
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "it has no POSIX permissions")
+    void shouldKeepOtherUsersOutOfTheDataOfAnEarlierRelease() throws Exception {
+        Path data = Files.createDirectory(directory.resolve("version-2"));
+        Files.setAttribute(data, "unix:mode", 0755);
+        Files.setAttribute(directory, "unix:mode", 0755);
+
+        try (EmbeddedZooKeeper server =
+                EmbeddedZooKeeper.builder().dataDirectory(directory).start()) {
+            server.awaitServing(LIMIT);
+        }
+
+        assertThat(data).isNotEmptyDirectory();
+        assertThat(Files.getPosixFilePermissions(data)).isEqualTo(PosixFilePermissions.fromString("rwxr-x---"));
+        assertThat(Files.getPosixFilePermissions(directory))
+                .as("it may be the root of a volume")
+                .isEqualTo(PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
     @Test

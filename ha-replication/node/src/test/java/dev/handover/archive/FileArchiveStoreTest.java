@@ -84,6 +84,15 @@ class FileArchiveStoreTest {
         assertThat(log).containsOnlyOnce("chmod o=");
     }
 
+    @Test
+    @Tag(Tier.SYSTEM)
+    void shouldWarnOnceOfAFolderThatAllUsersMayWrite() throws IOException {
+        Program writer = Program.java(SecondUser.class).with(directory.toString());
+        Files.setAttribute(Files.createDirectory(directory.resolve("orders")), "unix:mode", 0777);
+
+        assertThat(writer.succeed()).containsOnlyOnce("may read and change " + directory.resolve("orders"));
+    }
+
     /** Stores objects in the archive in this directory. */
     static final class SecondUser {
         private SecondUser() {}
