@@ -15,11 +15,15 @@ import dev.handover.harness.MySql;
 import dev.handover.harness.PostgresServer;
 import dev.handover.harness.Program;
 import dev.handover.replication.database.internal.DatabaseRegisters;
+import dev.handover.replication.database.internal.JdbcConnection;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.h2.tools.Server;
@@ -27,6 +31,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.mariadb.jdbc.MariaDbDataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -209,6 +215,52 @@ class CommitSafetyIT {
         user.setUser("shop");
 
         assertThat(unsafeSetting(user)).isEqualTo("WRITE_DELAY");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "shop"})
+    void shouldAskAnEmbeddedH2NothingAfterAChange(String user) throws Exception {
+        String file = directory.resolve("shop").toString();
+        execute(h2(file), "CREATE USER shop PASSWORD ''", "GRANT ALTER ANY SCHEMA TO shop");
+        JdbcDataSource source = h2(file);
+        source.setUser(user);
+        try (DatabaseStore store = new DatabaseStore(source, "shop")) {
+            write(store, 0);
+            execute(h2(file), "SET QUERY_STATISTICS TRUE");
+            for (int version = 1; version <= 50; version++) {
+                write(store, version);
+            }
+
+            try (Connection connection = h2(file).getConnection();
+                    Statement statement = connection.createStatement();
+                    ResultSet count = statement.executeQuery("SELECT COALESCE(SUM(EXECUTION_COUNT), 0) FROM"
+                            + " INFORMATION_SCHEMA.QUERY_STATISTICS WHERE SQL_STATEMENT LIKE '%INFORMATION_SCHEMA%'")) {
+                assertThat(count.next()).isTrue();
+                assertThat(count.getInt(1))
+                        .as("only new connections are checked")
+                        .isLessThan(25);
+            }
+        }
+    }
+
+    @Test
+    void shouldNameAWriteDelayInTheUrlOfH2AndFailNoChange() throws Exception {
+        Server server = Server.createTcpServer("-tcpPort", String.valueOf(port), "-ifNotExists")
+                .start();
+        DataSource source = h2("tcp://127.0.0.1:" + port + "/" + directory.resolve("shop") + ";WRITE_DELAY=100");
+        try (DatabaseStore store = new DatabaseStore(source, "shop")) {
+            write(store, 0);
+            try (JdbcConnection connection =
+                            DatabaseRegisters.of(store).source().borrow("shop", "any", Await.LIMIT, Await.LIMIT);
+                    PreparedStatement change = connection.change("DELETE FROM handover_store WHERE FALSE")) {
+                source.getConnection().close(); // each new connection of the application sets the delay again
+
+                assertThat(connection.commit(change)).isZero();
+            }
+            assertThat(DatabaseRegisters.unsafeSetting(store)).isEqualTo("WRITE_DELAY");
+        } finally {
+            server.stop();
+        }
     }
 
     private static void write(DatabaseStore store, int version) throws Exception {

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 final class CommitSafety {
     private static final String SEE = "See docs/operations/database.md#which-set-ups-are-safe";
     private static final String INNODB_FLUSH = "innodb_flush_log_at_trx_commit";
-    private static final String H2_NEEDS_ADMIN = "90040";
 
     /** Selects the names of the variables that matter with their present values. Each product lacks some of them. */
     private static final String MYSQL_FINDINGS = "SHOW VARIABLES"
@@ -35,7 +34,7 @@ final class CommitSafety {
                     case POSTGRESQL ->
                         connection.text("SELECT current_setting('fsync')").equals("on") ? null : "fsync";
                     case MARIADB, MYSQL -> ofMySql(connection);
-                    case H2 -> endWriteDelay(connection) || !hasWriteDelay(connection) ? null : "WRITE_DELAY";
+                    case H2 -> endWriteDelay(connection) || writeDelays(connection) == 0 ? null : "WRITE_DELAY";
                 };
         remember(found, connection.dialect());
     }
@@ -76,31 +75,29 @@ final class CommitSafety {
     }
 
     /**
-     * Makes H2 write each commit to its file at once. H2 forgets this whenever it opens the file.
+     * Makes H2 write each commit to its file at once. H2 forgets this whenever it opens the file. A delay that the user
+     * has set stays, because each new connection with that URL would set it again.
      *
      * @return whether it has changed the setting; false if there was no need, or this user may not
      */
     static boolean endWriteDelay(JdbcConnection connection) throws SQLException {
-        if (!hasWriteDelay(connection)) {
+        // A user who is no administrator sees only its own row.
+        if (writeDelays(connection) != 1
+                || connection
+                        .text("SELECT 1 FROM INFORMATION_SCHEMA.USERS WHERE IS_ADMIN")
+                        .isEmpty()) {
             return false;
         }
-        try {
-            connection.execute("SET WRITE_DELAY 0");
-            connection.execute("CHECKPOINT"); // for the commits until now
-            return true;
-        } catch (SQLException e) {
-            if (!H2_NEEDS_ADMIN.equals(e.getSQLState())) {
-                throw e;
-            }
-            return false;
-        }
+        connection.execute("SET WRITE_DELAY 0");
+        connection.execute("CHECKPOINT"); // for the commits until now
+        return true;
     }
 
-    /** H2 lists both the value that was last set and the one that applies. */
-    private static boolean hasWriteDelay(JdbcConnection connection) throws SQLException {
-        return !connection
+    /** H2 lists both the value that was last set and the one that applies. So its default counts 1, a set delay 2. */
+    private static int writeDelays(JdbcConnection connection) throws SQLException {
+        return connection
                 .texts("SELECT 1 FROM INFORMATION_SCHEMA.SETTINGS"
                         + " WHERE SETTING_NAME = 'WRITE_DELAY' AND SETTING_VALUE <> '0'")
-                .isEmpty();
+                .size();
     }
 }

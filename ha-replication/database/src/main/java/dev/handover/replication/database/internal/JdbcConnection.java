@@ -33,6 +33,9 @@ public final class JdbcConnection implements AutoCloseable {
     /** PostgreSQL's states for a table, or its row type, that another connection is creating. */
     private static final Set<String> CREATED_MEANWHILE = Set.of("23505", "42P07", "42710");
 
+    private static final String H2_REMOTE_SESSION = "SELECT SESSION_START FROM INFORMATION_SCHEMA.SESSIONS"
+            + " WHERE SESSION_ID = SESSION_ID() AND SERVER IS NOT NULL";
+
     @FunctionalInterface
     private interface Step {
         void run() throws SQLException;
@@ -56,6 +59,8 @@ public final class JdbcConnection implements AutoCloseable {
     private boolean sharesSessions;
     /** Whether the server was found to run no change from an earlier connection. */
     private boolean mayChange;
+    /** When the session with a server of H2 began; empty for other connections, which never reconnect silently. */
+    private String h2Session = "";
 
     private volatile boolean aborted;
     private volatile boolean committing;
@@ -145,6 +150,8 @@ public final class JdbcConnection implements AutoCloseable {
         } else if (dialect.isMySqlFamily()) {
             setVariable("autocommit", "1"); // the driver does not know of a statement that has changed it
             setVariable("sql_select_limit", "18446744073709551615"); // missing rows would look like lost changes
+        } else {
+            h2Session = text(H2_REMOTE_SESSION);
         }
         if (dialect == Dialect.MYSQL) { // it cannot limit the wait for a row in a single statement
             setVariable("innodb_lock_wait_timeout", String.valueOf(LOCK_SECONDS));
@@ -320,11 +327,17 @@ public final class JdbcConnection implements AutoCloseable {
             // A privileged user can write there. A condition in the change would be false on the replicas.
             aborted = true;
             throw new SQLException(SqlErrors.readOnly().reason());
-        } else if (dialect == Dialect.H2 && CommitSafety.endWriteDelay(this)) {
+        } else if (!h2Session.isEmpty() && hasReconnected() && CommitSafety.endWriteDelay(this)) {
             // With AUTO_SERVER, the driver opens the file again behind the same connection when its server has ended.
             throw new SQLException("H2 has opened its file again, and may have lost this change");
         }
         return rows;
+    }
+
+    private boolean hasReconnected() throws SQLException {
+        String before = h2Session;
+        h2Session = text(H2_REMOTE_SESSION);
+        return !h2Session.equals(before);
     }
 
     /** Lets the following changes take effect only with {@link #endTransaction(boolean)}. */
