@@ -356,6 +356,7 @@ class DisasterTableTest {
             Await.until("the restart is recorded", () -> tool.apply("proofs").contains("process killed: missed"));
             assertThat(tool.apply("proofs")).doesNotContain("0 lost");
             assertThat(tool.apply("plan")).contains("return by themselves | after a kill");
+            Await.until("the setting is a risk", () -> tool.apply("risks").contains("database setting fsync"));
             stop();
         }
     }

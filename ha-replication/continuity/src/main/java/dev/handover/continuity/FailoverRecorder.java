@@ -414,8 +414,8 @@ final class FailoverRecorder implements Recorder {
             for (LeaderHistory history : groups.values()) {
                 wait = Math.min(wait, history.collect(now, peers, reads, colours, nowNanos, due));
             }
-            due.replaceAll(failover -> failover.withUnsafeSetting(unsafeSetting.get()));
             wait = Math.min(wait, observations.collect(now, nowNanos, due));
+            due.replaceAll(failover -> failover.withUnsafeSetting(unsafeSetting.get()));
             if (due.isEmpty() && exists) {
                 againNanos = wait;
                 return null;

@@ -69,9 +69,9 @@ public record Risk(
         ONE_HOST("replicas on one host"),
         /**
          * The voters or ZooKeeper's servers would not survive the loss of one of them, or of one host or zone. Also
-         * reported if there are fewer than three, if the database is on the host of a replica, and if the store does
-         * not answer. Critical, but a warning for a zone. If all nodes listen on loopback, only a missing answer is
-         * critical.
+         * reported if there are fewer than three, if the database is on the host of a replica or can lose commits, and
+         * if the store does not answer. Critical, but a warning for a zone. If all nodes listen on loopback, only a
+         * missing answer is critical.
          *
          * <p>ZooKeeper's servers are taken from {@code /zookeeper/config}; a single one that is down is not noticed. A
          * server or witness is on a node's host if it has that node's host name or address. Names are not resolved. For

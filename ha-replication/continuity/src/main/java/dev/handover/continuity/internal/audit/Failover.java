@@ -96,10 +96,12 @@ public record Failover(
 
     /** Returns this failover as it is recorded if the database can lose commits with this setting; null for none. */
     public Failover withUnsafeSetting(@Nullable String setting) {
-        return setting == null || !detail.equals(ChangeKind.FROM_DATABASE)
-                ? this
-                : new Failover(
-                        failure, drill, group, from, to, epoch, at, measured, FROM_UNSAFE_DATABASE + setting, observer);
+        boolean isOutage = failure == Failure.STORE_AWAY; // the database may have crashed
+        if (setting == null || !(isOutage || detail.equals(ChangeKind.FROM_DATABASE))) {
+            return this;
+        }
+        String marked = FROM_UNSAFE_DATABASE + setting + (isOutage ? "; " + detail : "");
+        return new Failover(failure, drill, group, from, to, epoch, at, measured, marked, observer);
     }
 
     /** Returns the loss of a measured failover in words, such as {@code 0 lost}. */

@@ -51,6 +51,9 @@ public record ClusterFacts(
 
     public static final String LOSES_NOTHING = "(nothing)";
 
+    /** Name of the part with the setting with which the node's database can lose commits; empty if there is none. */
+    public static final String UNSAFE_SETTING = "handover.unsafe-setting";
+
     /** A running node writes its profile every hour. An older one is that of a release that it ran before. */
     private static final Duration VALID = Duration.ofDays(1);
 

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the losses that the voters, ZooKeeper's servers or the database would not survive. Pure. */
@@ -50,7 +51,7 @@ final class StoreRisks {
     static List<Risk> of(ClusterFacts facts) {
         StoreRisks store = new StoreRisks(facts);
         if (facts.hasDatabase()) { // how many servers are behind its address is not known
-            return store.databaseAway().or(store::databaseBesideReplica).stream()
+            return Stream.concat(store.databaseAway().or(store::databaseBesideReplica).stream(), store.unsafeSettings())
                     .toList();
         }
         return store.missing().or(store::tooFew).or(store::oneHost).or(store::oneZone).or(store::sharedHosts).stream()
@@ -111,6 +112,18 @@ final class StoreRisks {
                         "it is on the host of node " + node.node() + " (" + node.host() + "). If that host fails, "
                                 + withoutDatabase(),
                         "move the database to a host without a node, or give it a synchronous standby"));
+    }
+
+    private Stream<Risk> unsafeSettings() {
+        return facts.current().stream()
+                .flatMap(node -> node.part(ClusterFacts.UNSAFE_SETTING).stream())
+                .distinct()
+                .map(setting -> new Risk(
+                        Risk.Kind.STORE_FRAGILE,
+                        Loopback.severity(facts),
+                        "database setting " + setting,
+                        "a crash of the database can lose acknowledged writes, and let two nodes lead",
+                        "have it changed; see docs/operations/database.md#which-set-ups-are-safe"));
     }
 
     private Optional<Risk> missing() {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,6 +26,9 @@ final class PublishedGuarantees {
     static void publish(NodeRuntime node, Profiles profiles) {
         profiles.part(ClusterFacts.GUARANTEES, () -> describe(node));
         profiles.part(ClusterFacts.LOSES, () -> losing(node));
+        profiles.part(
+                ClusterFacts.UNSAFE_SETTING,
+                () -> Objects.requireNonNullElse(DatabaseRegisters.unsafeSetting(node.configurationStore()), ""));
     }
 
     private static Stream<Replica> withState(NodeRuntime node) {
