@@ -39,6 +39,7 @@ public class BlueGreenShop {
                 .start();
         OpsModel model = OpsModel.of(node);
         model.blueGreen(orders);
+        // Unless the host is loopback, the operations page needs .actions(token). /traffic does not.
         OpsServer.builder(model).listen(host, Integer.parseInt(args[4])).start();
         http.createContext("/switch", exchange -> { // in production, use ha-admin or protect this path
             boolean isPost = exchange.getRequestMethod().equals("POST");

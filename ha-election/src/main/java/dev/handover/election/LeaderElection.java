@@ -479,9 +479,10 @@ public final class LeaderElection implements Pausable, AutoCloseable {
          * Candidates listen at this address and keep a connection to the leader's. If that is closed and the port then
          * refuses three connections in a row, the next leader deletes the znode of the old one.
          *
-         * <p>It is off by default, because wrong evidence creates a second leader: a firewall that resets and rejects
-         * connections to a healthy leader that still reaches ZooKeeper. The first leader learns of it a moment later
-         * from its watch. The epoch protects the resource meanwhile.
+         * <p>It is off by default, because wrong evidence creates a second leader: a proxy or firewall that closes the
+         * idle connection to a healthy leader, and refuses new ones. The first leader learns of it a moment later from
+         * its watch. The epoch protects the resource meanwhile. A firewall that only rejects packets leaves the
+         * connection open, because nothing is sent on it.
          *
          * <p>A host that does not answer, or whose name cannot be resolved, is not considered dead. The session
          * time-out then decides. Without TLS, any process that reaches the port can occupy its 256 connections, so that

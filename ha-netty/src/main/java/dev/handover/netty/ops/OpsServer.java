@@ -255,7 +255,7 @@ public final class OpsServer implements Expiring, AutoCloseable {
 
         /**
          * Sets whether clients need a certificate of an authority that the TLS options trust; default false. The name
-         * in the certificate is not checked.
+         * in the certificate is not checked, and load balancers have one, too. So it does not replace the token.
          */
         public Builder clientCertificates(boolean asked) {
             clientCertificates = asked;
