@@ -10,6 +10,7 @@ import dev.handover.leadership.LeaderTask;
 import dev.handover.leadership.Leadership;
 import dev.handover.leadership.LeadershipSource;
 import dev.handover.logging.internal.Loggers;
+import dev.handover.replication.internal.Probe;
 import dev.handover.replication.internal.node.LeadershipInternals;
 import dev.handover.replication.internal.replica.LeaderWork;
 import dev.handover.replication.internal.runs.ElectionRuns;
@@ -243,7 +244,7 @@ public final class GroupLeadership implements LeadershipSource, Environment.Hold
             return CompletableFuture.completedFuture(false);
         }
         // The reader checks, too, because a refusal in the state machine is noted on the reader's thread.
-        CompletableFuture<Boolean> read = log.read(Consistency.LINEARIZABLE, () -> leads(epoch));
+        CompletableFuture<Boolean> read = log.read(Consistency.LINEARIZABLE, (Probe) () -> leads(epoch));
         return Delivery.then(
                 direct ? Delivery.direct(read) : read, first -> first.thenApply(led -> led && leads(epoch)));
     }

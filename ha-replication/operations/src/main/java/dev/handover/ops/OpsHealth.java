@@ -13,6 +13,7 @@ import dev.handover.replication.Consistency;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.internal.Probe;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,7 +99,7 @@ public final class OpsHealth {
                         GroupStatus status = log.status();
                         return status.role() == Role.LEADER && status.stalled() == null ? null : situation(log);
                     },
-                    () -> log.read(Consistency.LINEARIZABLE, () -> true),
+                    () -> log.read(Consistency.LINEARIZABLE, Probe.SERVED),
                     () -> situation(log));
         }
         LeadershipSource election = wanted == null ? null : elections.get(wanted);
@@ -146,7 +147,7 @@ public final class OpsHealth {
                 : check(
                         "in-sync " + log.group() + " " + maxLag,
                         () -> notInSync(log),
-                        () -> log.read(maxLag, () -> true),
+                        () -> log.read(maxLag, Probe.SERVED),
                         () -> situation(log));
     }
 
@@ -240,7 +241,7 @@ public final class OpsHealth {
                 },
                 () -> notInSync(log) == null
                         ? log.awaitInSync(confirmTimeout)
-                        : log.read(Consistency.LINEARIZABLE, () -> true),
+                        : log.read(Consistency.LINEARIZABLE, Probe.SERVED),
                 () -> situation(log));
     }
 

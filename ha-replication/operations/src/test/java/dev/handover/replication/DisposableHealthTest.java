@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.GroupId;
 import dev.handover.archive.internal.database.ArchiveTable;
+import dev.handover.ops.OpsHealth;
 import dev.handover.ops.OpsModel;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.storage.StorageOptions;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -62,6 +64,28 @@ class DisposableHealthTest {
 
     private void await(String what, Callable<Boolean> condition) throws Exception {
         TestNodes.await(simulator.world(), Duration.ofMinutes(1), () -> what, condition);
+    }
+
+    @Test
+    void shouldStayHealthyWhileTheDatabaseWithholdsARecordOfOutcomes() throws Exception {
+        HaNode node = start(simulator.newProcess("only"), "only");
+        CompletableFuture<Void> applied = new CompletableFuture<>();
+        ReplicatedLog log = node.join(GroupId.of("orders"), command -> {
+            database.freeze();
+            applied.complete(null);
+            return new byte[0];
+        });
+        simulator.world().join(log.awaitInSync(Duration.ofMinutes(1)));
+        try (OpsModel model = OpsModel.of(node)) {
+            CompletableFuture<byte[]> answer = log.submit(new byte[1]);
+            simulator.world().join(applied);
+
+            for (var check :
+                    List.of(model.health().leader("orders"), model.health().inSync("orders", Duration.ofSeconds(10)))) {
+                assertThat(simulator.world().join(check)).returns(true, OpsHealth.Answer::ok);
+            }
+            assertThat(answer).isNotDone();
+        }
     }
 
     @Test

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No caller, read or outbox learns an outcome before its record is committed (O1). */
@@ -129,6 +130,116 @@ class RecordedAnswersTest {
         follower.hasEverything();
     }
 
+    /** The successor records nothing, or its difference is accepted. So no record stops the old leader. */
+    @ParameterizedTest
+    @EnumSource(names = {"NO_RECORDS", "ACCEPTS"})
+    void shouldNotTellWhatASuccessorHasDecidedOtherwise(Trait trait) {
+        Pod leader = bank.start("a", "1").ready();
+        Pod strict = bank.start("b", "2", LIMIT, trait).ready();
+        leader.book(SMALL);
+        strict.hasEverything();
+        strict.account.blocksNanos = ofMillis(200).toNanos();
+
+        CompletableFuture<byte[]> answer = commitWithoutRecord(leader);
+        CompletableFuture<Long> read = leader.read();
+        bank.simulator.sleep(ofMillis(20));
+        leader.process.pause();
+        bank.await("b leads", () -> strict.log.status().role().leads());
+        leader.process.resume();
+
+        assertThatThrownBy(bank.ended(answer)::join).hasCauseInstanceOf(CommandRejectedException.class);
+        assertThat(bank.ended(read)).isCompletedExceptionally();
+        strict.hasEverything();
+    }
+
+    @Test
+    void shouldLeaveTheLastCommandOfADeadLeaderToItsSuccessor() {
+        Pod leader = bank.start("a", "1").ready();
+        Pod follower = bank.start("b", "1").ready();
+        leader.book(SMALL);
+
+        CompletableFuture<byte[]> unused = commitWithoutRecord(leader);
+        bank.database.freeze();
+        leader.process.kill();
+        bank.simulator.sleep(ofSeconds(2));
+
+        assertThat(follower.log.status().commitIndex())
+                .isGreaterThan(follower.log.status().appliedIndex());
+        assertThat(follower.account.total).isEqualTo(SMALL);
+        bank.database.thaw();
+        bank.await("the successor applies it", () -> follower.account.total == SMALL + LARGE);
+    }
+
+    @Test
+    void shouldAwaitTheRecordOnASiteThatHasLostItsLink() {
+        try (Bank sites = new Bank(1, Store.VOTERS)) {
+            sites.settings = builder -> builder.otherSite("x=x:7101,y=y:7101");
+            Pod leader = sites.launch("a", "1", Set.of());
+            sites.await("a has started", () -> leader.log != null);
+            sites.settings =
+                    builder -> builder.voters("x=x:7101").otherSite("a=a:7101").secondSite(true);
+            List<Pod> copies =
+                    List.of(sites.start("x", "1").ready(), sites.start("y", "1").ready());
+            leader.book(SMALL);
+            leader.account.blocksNanos = ofMillis(200).toNanos();
+
+            CompletableFuture<byte[]> unused = leader.log.submit(new byte[] {LARGE});
+            sites.simulator.sleep(ofMillis(150));
+            copies.forEach(copy -> sites.network.cutOneWay("a", copy.name));
+            sites.simulator.sleep(ofSeconds(2));
+
+            assertThat(copies).allSatisfy(copy -> {
+                assertThat(copy.log.status().commitIndex())
+                        .isGreaterThan(copy.log.status().appliedIndex());
+                assertThat(copy.account.total).isEqualTo(SMALL);
+            });
+            sites.network.heal();
+            copies.forEach(copy -> sites.await("the record arrives", () -> copy.account.total == SMALL + LARGE));
+        }
+    }
+
+    @Test
+    void shouldConfirmTheLeadershipWhileARecordIsOutstanding() {
+        Pod leader = bank.start("a", "1").ready();
+        bank.start("b", "1").ready();
+        leader.book(SMALL);
+
+        CompletableFuture<byte[]> answer = applyWithoutRecord(leader, LARGE);
+        bank.simulator.sleep(ofSeconds(2));
+
+        assertThat(bank.ended(leader.log.leadership().confirmedAsync()).join()).isPresent();
+        assertThat(answer).isNotDone();
+    }
+
+    @Test
+    void shouldRepeatAReadThatHasBecomeTooOldForItsBound() {
+        Pod leader = bank.start("a", "1").ready();
+        bank.start("b", "1").ready();
+        leader.book(SMALL);
+
+        CompletableFuture<byte[]> unused = applyWithoutRecord(leader, LARGE);
+        CompletableFuture<Long> ranNanos = leader.log.read(ofMillis(300), bank.simulator::nowNanos);
+        bank.simulator.sleep(ofMillis(800));
+        long thawedNanos = bank.simulator.nowNanos();
+        bank.database.thaw();
+
+        assertThat(bank.ended(ranNanos).join()).isGreaterThanOrEqualTo(thawedNanos);
+    }
+
+    @Test
+    void shouldPassOnTheLeadersAnswerBeforeASlowFollowerHasAppliedTheCommand() {
+        Pod leader = bank.start("a", "1").ready();
+        Pod follower = bank.start("b", "1").ready();
+        bank.start("c", "1").ready();
+        leader.book(SMALL);
+        follower.hasEverything();
+        follower.account.blocksNanos = ofMillis(400).toNanos();
+
+        follower.book(SMALL);
+
+        assertThat(follower.account.total).isEqualTo(SMALL);
+    }
+
     @Test
     void shouldRecordMoreReasonsThanOneRecordHolds() {
         Pod leader = bank.start("a", "1", LIMIT).ready();
@@ -195,6 +306,15 @@ class RecordedAnswersTest {
         };
         CompletableFuture<byte[]> answer = caller.log.submit(new byte[] {(byte) amount, 0, 0, 0, 0});
         bank.ended(applied);
+        return answer;
+    }
+
+    /** Returns while the leader applies a large amount, which its followers know to be committed. */
+    private CompletableFuture<byte[]> commitWithoutRecord(Pod leader) {
+        leader.account.blocksNanos = ofMillis(200).toNanos();
+        CompletableFuture<byte[]> answer = leader.log.submit(new byte[] {LARGE});
+        bank.simulator.sleep(ofMillis(150));
+        leader.account.blocksNanos = 0;
         return answer;
     }
 

@@ -276,13 +276,13 @@ final class ServiceLife {
         }
         if (leader.isReady() && !isCalm && random.nextBoolean()) { // at the moment of an answer
             Booking booking = bookings.submit(leader.pod, any(List.of(MEDIUM, LARGE)), 5);
-            while (booking.isPending) {
+            while (booking.isPending && now() > ableNanos) { // no answer comes during an outage
                 bank.simulator.sleep(Duration.ofNanos(200_000));
             }
         }
         bank.transcript.note("kill all");
         slots.forEach(slot -> slot.pod.process.kill());
-        restartedNanos = isDisposable ? now() + RESTART_AFTER_KILL.toNanos() : now();
+        restartedNanos = isDisposable ? Math.max(now(), ableNanos) + RESTART_AFTER_KILL.toNanos() : now();
         pass(random.nextInt(1000));
         startAll();
     }
@@ -297,10 +297,12 @@ final class ServiceLife {
         bank.database.stop();
         bank.simulator.world().timers().after(time.toNanos(), TimeUnit.NANOSECONDS, bank.database::start);
         ableNanos = now() + time.toNanos();
-        pass(time.toMillis() + 2000);
-        if (random.nextInt(4) == 0) {
+        long end = now() + time.plusSeconds(2).toNanos();
+        if (random.nextBoolean()) { // mostly during the outage
+            pass(random.nextLong(time.toMillis() + 2000));
             killAll(leader);
         }
+        passUntil("the database is back", () -> now() >= end);
     }
 
     private void pause(Slot slot) {

@@ -1,7 +1,6 @@
 package dev.handover.replication.internal.comparison;
 
 import dev.handover.NodeId;
-import dev.handover.coordination.Member;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.comparison.ComparisonMessage.Report;
 import dev.handover.replication.internal.comparison.ComparisonMessage.Ruling;
@@ -51,10 +50,8 @@ public final class AnswerComparison {
         void dismiss(String reason);
     }
 
-    private static final String RECORDS_FIRST = "handover.records-first";
-
-    /** Announced by each node. A node of preview 12 neither reports to a leader without the first, nor awaits its reports. */
-    public static final Map<String, String> ATTRIBUTES = Map.of("handover.compares", "2", RECORDS_FIRST, "true");
+    /** Announced by each node. A node of preview 12 neither reports to a leader without it, nor awaits its reports. */
+    public static final Map<String, String> ATTRIBUTES = Map.of("handover.compares", "2");
 
     /** O4: how long a replica that cannot replay a command waits for the beginning of the leader's snapshot. */
     private static final long SNAPSHOT_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -106,13 +103,11 @@ public final class AnswerComparison {
         return !replies.replies().isEmpty() && replies.replies().get(0).tag() == ComparisonMessage.TAG;
     }
 
-    /** O1: returns whether that leader may answer before its record, as preview 12 does. Any thread. */
-    public boolean answersEarly(NodeId leader) {
-        if (barrierMark == 0) {
-            return false;
-        }
-        Member announced = replica.node().memberOf(leader);
-        return announced == null || !announced.attributes().containsKey(RECORDS_FIRST);
+    /** O1: returns whether that node may answer before its record, as preview 12 does. Any thread. */
+    public boolean answersEarly(@Nullable NodeId node) {
+        Standing standing = replica.standing();
+        return barrierMark != 0
+                && (!Objects.equals(node, standing.leader()) || outcomes.ahead().mayAnswerEarly(standing.epoch()));
     }
 
     public Results results() {

@@ -46,6 +46,7 @@ public final class Outcomes {
     /** The reasons of such commands that were rejected, until they are checked. */
     private final SortedMap<Long, String> reasons = new TreeMap<>();
 
+    private long overruledIndex;
     private long lastCommandIndex;
     private long neverRecordedIndex;
     private long proposedIndex;
@@ -115,6 +116,11 @@ public final class Outcomes {
         return decidedHereIndex;
     }
 
+    /** O1: returns whether this entry has shown that the outcomes that were decided here may not be the group's. */
+    public boolean isOverruledBy(LogEntry entry) {
+        return entry.index() == overruledIndex;
+    }
+
     /**
      * Called after each entry.
      *
@@ -125,6 +131,7 @@ public final class Outcomes {
         if (entry.kind() == LogEntry.Kind.BARRIER && release.isOfApplication()) {
             termMark = entry.sequence();
             proposedIndex = 0;
+            overruledIndex = termMark == 0 ? index : overruledIndex; // that leader decides again, without a record
         } else if (entry.isOutcomeRecord() && termMark == 0 && release.isOfApplication()) {
             resume(OutcomeRecord.of(entry), index);
         }
@@ -201,6 +208,7 @@ public final class Outcomes {
             onContradiction.accept(difference);
             throw new ReplicaFaultedException(difference);
         }
+        overruledIndex = results.index();
         hasChangedThePast |= release.accepts(record.release());
         if (!hasWarned) {
             hasWarned = true;

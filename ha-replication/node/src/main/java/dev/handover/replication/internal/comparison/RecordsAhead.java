@@ -16,6 +16,9 @@ public final class RecordsAhead {
     private long decidedIndex;
     private long exposedIndex;
 
+    /** The epoch of the last entry whose leader has no record to come when it answers. */
+    private volatile long finalAnswersEpoch;
+
     // The last barrier that was read.
     private long leaderMark;
     private long leaderEpoch;
@@ -53,7 +56,15 @@ public final class RecordsAhead {
             if (leaderMark == 0) { // this leader records nothing, and neither does a later one for it
                 decidedIndex = readIndex;
             }
+            if (leaderMark == 0 || (leaderMark & RECORDS_FIRST) != 0) {
+                finalAnswersEpoch = entry.epoch();
+            }
         }
+    }
+
+    /** O1: returns whether the leader of this epoch may answer before its record, or is not known yet. Any thread. */
+    boolean mayAnswerEarly(long epoch) {
+        return finalAnswersEpoch < epoch;
     }
 
     public long readIndex() {

@@ -1,5 +1,6 @@
 package dev.handover.replication.internal.context;
 
+import dev.handover.replication.internal.Probe;
 import dev.handover.replication.internal.calls.Admission;
 import dev.handover.replication.internal.calls.Applier;
 import dev.handover.replication.internal.threads.Answer;
@@ -73,8 +74,8 @@ public final class ReadRequest<T> extends Task implements Applier.Question {
     /** Null if the result need not wait for a record. Belongs to the applier. */
     public @Nullable Gate gate;
 
-    /** Whether the result shows nothing of the state, and so needs no gate. Set before the read is posted. */
-    public boolean isProbe;
+    /** Begins the read again if its condition has ended at the gate; null if that does not matter. On the applier. */
+    public @Nullable Runnable repeat;
 
     public ReadRequest(Owner owner, long deadlineNanos, boolean needsState, Supplier<T> reader) {
         this.owner = owner;
@@ -163,20 +164,26 @@ public final class ReadRequest<T> extends Task implements Applier.Question {
         if (!holds.getAsBoolean()) {
             return false;
         }
-        reader = null;
-        if (gate == null || isProbe || !gate.isClosed()) {
+        if (gate == null || asked instanceof Probe || !gate.isClosed()) {
             complete(result, failure);
         } else {
-            hold(gate, result, failure);
+            hold(gate, holds, result, failure);
         }
         return true;
     }
 
-    private void hold(Gate closed, @Nullable T result, @Nullable Throwable failure) {
-        closed.hold(this, () -> complete(result, failure));
+    private void hold(Gate closed, BooleanSupplier holds, @Nullable T result, @Nullable Throwable failure) {
+        closed.hold(this, () -> {
+            if (repeat == null || holds.getAsBoolean()) {
+                complete(result, failure);
+            } else {
+                repeat.run();
+            }
+        });
     }
 
     private void complete(@Nullable T result, @Nullable Throwable failure) {
+        reader = null;
         leave(); // before the answer, so that the caller can submit the next read immediately
         if (failure == null) {
             future.complete(result);

@@ -14,6 +14,7 @@ import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.database.internal.DatabaseRegisters;
 import dev.handover.replication.database.internal.LastRenewal;
 import dev.handover.replication.internal.OwnCopy;
+import dev.handover.replication.internal.Probe;
 import dev.handover.replication.internal.context.GroupExtension;
 import dev.handover.replication.internal.node.NodeExtension;
 import dev.handover.replication.internal.node.NodeRuntime;
@@ -122,7 +123,7 @@ public final class ContinuityExtension implements NodeExtension {
     private static @Nullable CompletableFuture<?> readThroughLeader(HaNode started, GroupId group) {
         return started.log(group)
                 .map(log -> ((OwnCopy) log).direct(ReplicatedLog.class)) // blocked stages are no outage of the group
-                .map(log -> log.read(Consistency.LINEARIZABLE, () -> true))
+                .map(log -> log.read(Consistency.LINEARIZABLE, Probe.SERVED))
                 .orElse(null);
     }
 

@@ -14,6 +14,7 @@ import dev.handover.replication.Consistency;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.internal.Probe;
 import dev.handover.replication.internal.node.NodeRuntime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -181,7 +182,7 @@ final class DrilledNode implements DrillHost, Consumer<HaEvent> {
 
     @Override
     public CompletableFuture<?> read(GroupId group) {
-        return log(group).read(Consistency.LINEARIZABLE, () -> "");
+        return log(group).read(Consistency.LINEARIZABLE, Probe.SERVED);
     }
 
     private ReplicatedLog log(GroupId group) {

@@ -36,7 +36,8 @@ final class ApplierFeedback implements GroupApplier.Owner {
      */
     @Override
     public void applied(long index, long bytes, GroupApplier.Answers answers) {
-        if (steps.applied(index, bytes, !answers.isEmpty())) {
+        boolean isAwaited = !answers.isEmpty() || replica.calls().commands().holdsAnswers();
+        if (steps.applied(index, bytes, isAwaited)) {
             // The applier helps the event loop when it has nothing more to apply.
             loop.postQuietly(new Worker.RunnableTask(new Applied(replica, answers)));
         }

@@ -132,14 +132,21 @@ final class RecordFlow implements Consumer<List<Proposed>> {
         return applied.held().awaitedIndex() == 0 && obstacle != Event.Obstacle.AWAITS_RECORD;
     }
 
-    /** O3: a record is overdue if the leader has not even sent it. One that only lacks its commit is awaited. */
+    /**
+     * O3: a record is overdue if the leader that has committed the command is still heard, and has not even sent it.
+     * One that only lacks its commit is awaited. So is that of a successor, or of the other site.
+     */
     private void watchOverdue() {
-        long index = obstacle == Event.Obstacle.AWAITS_RECORD ? applied.appliedIndex() : -1;
+        boolean isDue = obstacle == Event.Obstacle.AWAITS_RECORD
+                && core.commitEpoch() == core.epoch()
+                && !replica.standing().followsOtherSite();
+        long index = isDue ? applied.appliedIndex() : -1;
         long patienceNanos = replica.node().options().protocol().failureTimeoutNanos() / 2;
         if (index != waitsAtIndex || index < 0) {
             waitsAtIndex = index;
             waitsSinceNanos = replica.nowNanos();
-        } else if (replica.nowNanos() - waitsSinceNanos > patienceNanos && core.lastIndex() == core.commitIndex()) {
+        } else if (core.leaderHeardNanos() - waitsSinceNanos > patienceNanos
+                && core.lastIndex() == core.commitIndex()) {
             waitsSinceNanos = replica.nowNanos();
             applied.later(applied.held()::applyOverdue);
         }

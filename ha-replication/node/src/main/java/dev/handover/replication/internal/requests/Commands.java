@@ -25,10 +25,10 @@ import dev.handover.replication.protocol.internal.Proposal;
 import dev.handover.replication.protocol.internal.Proposed;
 import dev.handover.replication.protocol.internal.Sessions;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +76,7 @@ public final class Commands {
     private final LongMap<Submission> forwarded = new LongMap<>();
 
     /** Answers of a leader that does not wait for its records, until this replica has applied their commands (O1). */
-    private final Deque<Message.Reply> early = new ArrayDeque<>();
+    private final Deque<Message.Reply> early = new ConcurrentLinkedDeque<>();
 
     private final SentCommands sent = new SentCommands();
     private final CommandChecks checks;
@@ -501,8 +501,13 @@ public final class Commands {
         }
     }
 
+    /** Returns whether early answers wait for the applier. Any thread. */
+    public boolean holdsAnswers() {
+        return !early.isEmpty();
+    }
+
     /** Gives the early answers up to this index. A follower has applied only what is recorded. */
-    void appliedUpTo(long index) {
+    void releaseUpTo(long index) {
         while (!early.isEmpty() && early.element().index() <= index) {
             Message.Reply reply = early.remove();
             Submission submission = forwarded.get(OversizedReply.tagOf(reply));

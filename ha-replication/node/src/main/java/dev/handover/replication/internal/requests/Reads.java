@@ -4,6 +4,7 @@ import dev.handover.HandoverException;
 import dev.handover.OverloadedException;
 import dev.handover.RedundancyException;
 import dev.handover.replication.internal.OwnCopy;
+import dev.handover.replication.internal.Probe;
 import dev.handover.replication.internal.calls.Applier;
 import dev.handover.replication.internal.calls.Completions;
 import dev.handover.replication.internal.context.NodeContext;
@@ -98,8 +99,7 @@ public final class Reads implements ReadRequest.Owner {
         // Reads expire in the order of their arrival, so a later deadline would keep those behind it waiting.
         long latestNanos = replica.nowNanos() + options.timeouts().command().toNanos();
         long untilNanos = deadlineNanos - latestNanos < 0 ? deadlineNanos : latestNanos;
-        ReadRequest<Boolean> question = new ReadRequest<>(this, untilNanos, needsState, () -> true);
-        question.isProbe = true;
+        ReadRequest<Boolean> question = new ReadRequest<>(this, untilNanos, needsState, Probe.SERVED);
         add(question);
         return question;
     }

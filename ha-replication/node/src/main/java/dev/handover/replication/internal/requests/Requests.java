@@ -240,7 +240,11 @@ public final class Requests {
 
     /** Passes on the answers that need not wait any longer. */
     public void flush() {
-        commands.appliedUpTo(applied.appliedIndex());
+        if (commands.holdsAnswers()) {
+            boolean isEarly =
+                    applied.comparison().answersEarly(replica.standing().leader());
+            commands.releaseUpTo(isEarly ? applied.appliedIndex() : Long.MAX_VALUE);
+        }
         pendingAnswers.flush();
     }
 

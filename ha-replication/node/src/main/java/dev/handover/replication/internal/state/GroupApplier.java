@@ -244,7 +244,7 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
         // O4: a state that was wrong shows that this replica cannot replay what the snapshot replaces.
         OptionalLong needed =
                 state.isWrong() ? OptionalLong.empty() : SessionsCodec.neededIndexOf(restored, comparison.mark());
-        heldAnswers.drop(() -> replica.notLeader(" the leadership was lost during the read; try again"));
+        dropHeldAnswers();
         sessions = restored;
         comparison.results().restored(at.index());
         outcomes.restored(at.index(), SessionsCodec.markOf(restored));
@@ -253,6 +253,10 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
         appliedIndex = at.index();
         snapshots.restored(at.index(), needed.orElse(at.index()));
         skipper.check(position, sessions);
+    }
+
+    private void dropHeldAnswers() {
+        heldAnswers.drop(() -> replica.notLeader(" the leadership was lost during the read; try again"));
     }
 
     /**
@@ -366,7 +370,9 @@ public final class GroupApplier implements AnswerComparison.Owner, HeldEntries.O
                 comparison.barrierApplied(entry);
             }
             Origin origin = waiting == null ? null : waiting[i];
-            if (origin instanceof Submission submission) {
+            if (outcomes.isOverruledBy(entry)) {
+                dropHeldAnswers();
+            } else if (origin instanceof Submission submission) {
                 BatchAnswers.addAnswer(submission, entry, result, answers, results);
             } else if (origin instanceof Origin.Sent sent && result != null) {
                 BatchAnswers.addAnswer(sent.submission(), entry, result, answers, results);

@@ -100,6 +100,7 @@ public final class LocalReads {
             return;
         }
         read.gate = state.readGate();
+        read.repeat = () -> read(read, maxAge);
         long age = maxAge.toNanos();
         Bounded wanted = new Bounded(
                 read, age, earlier(read.deadlineNanos, replica.environment().nanoTime() + age));
