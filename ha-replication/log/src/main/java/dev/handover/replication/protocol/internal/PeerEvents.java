@@ -43,6 +43,7 @@ final class PeerEvents {
 
     void connected(NodeId peer) {
         state.connected.add(peer);
+        state.pledges.connected(peer);
         state.refused.remove(peer);
         forgetRefusals();
         state.spare.reportAgain();

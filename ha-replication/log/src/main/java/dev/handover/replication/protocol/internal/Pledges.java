@@ -23,7 +23,7 @@ final class Pledges {
     /** The period of a request that ends the pledges to its sender. */
     private static final long RELEASE = 0;
 
-    /** @param assumed whether only an earlier process of this replica may have given it */
+    /** @param assumed whether an earlier process of this replica may have given it, and this one has not met the holder */
     private record Given(long epoch, long untilNanos, long lengthNanos, boolean assumed) {}
 
     private final LongSupplier now;
@@ -91,12 +91,18 @@ final class Pledges {
     }
 
     /** Renews the pledge that an earlier process of this replica may have given. */
-    void restarted(ReplicaId self, Configuration configuration) {
+    void restarted(ReplicaId self, Configuration configuration, Set<NodeId> connected) {
         if (patienceNanos > 0
                 && configuration.isInSync(self)
                 && !configuration.leader().equals(self)) {
-            give(configuration.leader().node(), configuration.epoch(), patienceNanos, true);
+            NodeId holder = configuration.leader().node();
+            give(holder, configuration.epoch(), patienceNanos, !connected.contains(holder));
         }
+    }
+
+    /** From now on, the transport can recognise the end of that node's process. */
+    void connected(NodeId holder) {
+        given.computeIfPresent(holder, (node, old) -> new Given(old.epoch, old.untilNanos, old.lengthNanos, false));
     }
 
     private void give(NodeId holder, long epoch, long lengthNanos, boolean assumed) {

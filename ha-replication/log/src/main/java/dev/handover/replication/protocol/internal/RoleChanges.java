@@ -73,7 +73,8 @@ final class RoleChanges {
     void follow(VersionedConfiguration first) {
         Configuration configuration = first.configuration();
         if (state.lineage != null) {
-            state.pledges.restarted(state.self, configuration); // R32: a restarted member assumes that it has pledged
+            // R32: a restarted member assumes that it has pledged
+            state.pledges.restarted(state.self, configuration, state.connected);
         }
         following.resetLeaderTimeout();
         if (state.highestEpoch < configuration.epoch() || state.lineage == null) {

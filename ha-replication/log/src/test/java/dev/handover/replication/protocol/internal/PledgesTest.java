@@ -4,6 +4,7 @@ import static dev.handover.replication.protocol.internal.CoreBench.A;
 import static dev.handover.replication.protocol.internal.CoreBench.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +18,7 @@ class PledgesTest {
     @BeforeEach
     void restart() {
         pledges.patience(PATIENCE);
-        pledges.restarted(B, CoreBench.configuration(1, A, A, B));
+        pledges.restarted(B, CoreBench.configuration(1, A, A, B), Set.of());
     }
 
     @Test
@@ -26,6 +27,25 @@ class PledgesTest {
         assertThat(pledges.haveEnded()).isFalse();
 
         now = PATIENCE;
+        assertThat(pledges.haveEnded()).isTrue();
+    }
+
+    @Test
+    void shouldEndWithAHolderThatHasConnectedAndRequestedNothing() {
+        pledges.connected(A.node());
+        assertThat(pledges.haveEnded()).isFalse();
+
+        pledges.holderEnded(A.node());
+
+        assertThat(pledges.haveEnded()).isTrue();
+    }
+
+    @Test
+    void shouldEndWithAHolderThatWasConnectedBeforeTheConfigurationWasRead() {
+        pledges.restarted(B, CoreBench.configuration(1, A, A, B), Set.of(A.node()));
+
+        pledges.holderEnded(A.node());
+
         assertThat(pledges.haveEnded()).isTrue();
     }
 
