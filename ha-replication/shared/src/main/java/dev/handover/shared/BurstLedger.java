@@ -38,7 +38,7 @@ final class BurstLedger {
     private static final long MIN_AWAY_NANOS = 100 * MILLI;
 
     private static final long MAX_AWAY_NANOS = 2000 * MILLI;
-    /** With write-through, all instances together send one report in this time. */
+    /** With write-through, all instances together send one report in this time, or two in a flood of keys. */
     private static final long PACE_NANOS = 100 * MILLI;
 
     private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -131,6 +131,8 @@ final class BurstLedger {
     private int reports;
     /** How many instances have sent some before that, at least 1. */
     private int senders = 1;
+    /** How many instances the group had at the last call. */
+    private int instances = 1;
 
     private long warnedNanos;
     /** Lowered if {@code maxCommandBytes} is small. */
@@ -184,6 +186,7 @@ final class BurstLedger {
         long burstNanos = burst * LimitCosts.interval(limit.permits, limit.perNanos);
         long awayNanos = Math.max(MIN_AWAY_NANOS, Math.min(burstNanos / 10, MAX_AWAY_NANOS));
         synchronized (this) {
+            instances = share.instances();
             long late = lateNanos(accounts.get(numbers), now, share);
             if (strict && late > CopyConfirmations.VALID_NANOS) {
                 return Decision.UNAVAILABLE;
@@ -217,14 +220,21 @@ final class BurstLedger {
             return full(limits, numbers.name, account == null ? 0 : account.keys.size(), now);
         }
         long debt = Math.max(key.isEmpty() ? limit.ownDebt(now) : 0, pending == null ? 0 : pending.floorNanos - now);
-        int active = senders(share);
+        debt = Math.max(debt, 0);
         if (known != null) {
             long unsent = pending == null || parts > 1 ? 0 : pending.costNanos;
             debt = Math.max(debt, known.leftNanos(reporter.groupNanos(now), interval, burstNanos) + unsent);
         }
-        debt = Math.max(debt, pending == null || pending.part == null ? 0 : pending.part.debt(now, active));
         long unit = interval * parts;
         long cost = unit * count;
+        LimitPart part = pending == null ? null : pending.part;
+        if (part == null && isPaced() && interval < periodNanos(share.instances())) {
+            part = new LimitPart(share.instances());
+        }
+        if (part != null) {
+            long withheld = burstNanos > PACE_NANOS ? 0 : Math.min(part.withheld(burstNanos), burstNanos - cost);
+            debt = Math.max(debt, part.debt(now) + Math.max(0, withheld));
+        }
         // A call passes a little early, so that waiting for retryAfter is enough on every instance.
         long early = Math.min(interval / 4, LimitCosts.MARGIN_NANOS);
         long wait = debt + cost - Math.max(burstNanos, cost);
@@ -233,9 +243,9 @@ final class BurstLedger {
         if (granted && count > 0 || hasOtherNumbers && pending == null) {
             debt += granted ? cost : 0;
             pending = note(numbers, burstNanos, key, granted ? interval * count : 0, debt, now);
-            if (granted && isPaced() && interval < periodNanos(share.instances())) {
-                pending.part = pending.part == null ? new LimitPart() : pending.part;
-                pending.part.given(interval * count, now, active);
+            if (granted && part != null) {
+                pending.part = part;
+                part.given(interval * count, now);
             }
             if (key.isEmpty()) {
                 limit.owe(now + debt);
@@ -285,7 +295,7 @@ final class BurstLedger {
             for (Charge charge : part.charges()) {
                 Pending pending = account == null ? null : account.keys.get(charge.key());
                 if (pending != null && pending.part != null) {
-                    pending.part.seen(charge.costNanos());
+                    pending.part.seen(charge.costNanos(), instances);
                 }
                 if (pending != null && follows) {
                     long debt = Math.max(pending.floorNanos - now, 0) + charge.costNanos();
@@ -367,8 +377,9 @@ final class BurstLedger {
                 next(AGAIN_NANOS);
                 return;
             }
-            long early = sentNanos + periodNanos(senders(share)) - now;
-            if (early > 0 && !hasBacklog()) {
+            long period = periodNanos(senders(share));
+            long early = sentNanos + (!hasBacklog() ? period : isPaced() ? period / 2 : 0) - now;
+            if (early > 0) {
                 next(early);
                 return;
             }
@@ -404,7 +415,8 @@ final class BurstLedger {
                 boolean old = now - pending.sinceNanos > LimitReporter.FORGET_NANOS;
                 long cost = old ? Math.min(pending.costNanos, Math.max(left, 0)) : pending.costNanos;
                 if (pending.part != null) { // leaves room for what the others have given and not reported yet
-                    left -= (long) (periodNanos(senders) * (1 - pending.part.fraction(senders)));
+                    left -= (long) (periodNanos(senders) * (1 - pending.part.fraction()));
+                    pending.part.sending();
                 }
                 charges.add(new Charge(pending.key, cost, Math.max(left, -longest)));
                 sent.add(new Sent(account, pending, cost, pending.sinceNanos));
@@ -447,7 +459,7 @@ final class BurstLedger {
         waits = false;
         for (Sent one : sent) {
             if (one.pending.part != null) {
-                one.pending.part.reported(one.costNanos);
+                one.pending.part.reported(one.costNanos, now);
                 if (!one.pending.queued && one.costNanos > 0) { // keeps the part until a report has no permits
                     one.pending.sinceNanos = now;
                     enqueue(one.account, one.pending, false);

@@ -29,12 +29,12 @@ import java.util.Objects;
  * of the time that refills the burst (at least 0.1 s, at most 2 s). Each instance then gives at least one call. The
  * instances of a following site divide what the leading site leaves.
  *
- * <p>With write-through, each report is a commit of the database, so all instances together send ten a second. If
- * several give permits, the limit over ten seconds can be exceeded by 1.5 per cent for each of them.
+ * <p>With write-through, each report is a commit of the database, so all instances together send ten a second. They
+ * divide the limit, and a burst that refills within 100 ms. Each begins with an equal part, which then follows its use.
  *
- * <p>Otherwise, an instance reports up to 100 times a second, in one command for all its limits. A standby can give a burst that
- * another instance has given up to 100 ms earlier. After the rate is raised, the permits of up to one second are lost.
- * The first use of a burst, a key, or more permits than those of 50 ms needs feature level 4.
+ * <p>Otherwise, an instance reports up to 100 times a second, in one command for all its limits. A standby can give a
+ * burst that another instance has given up to 100 ms earlier. After the rate is raised, the permits of up to one second
+ * are lost. The first use of a burst, a key, or more permits than those of 50 ms needs feature level 4.
  */
 public final class SharedLimit {
     private static final long NO_BURST = 0;

@@ -35,6 +35,9 @@ class LimitSimulationTest {
     private UnaryOperator<SharedLimit> form = plain -> plain;
     private long rate = RATE;
     private boolean writesThrough;
+    /** Too few permits do not count before this time. */
+    private long warmUpNanos;
+
     private SplittableRandom random;
     private long now;
     private long number;
@@ -203,7 +206,7 @@ class LimitSimulationTest {
             }
             double part = (last - first + 1) / (10.0 * rate);
             most = Math.max(most, part);
-            if (times.get(last) > 10 * SECOND && times.get(last) < end) {
+            if (times.get(last) > warmUpNanos + 10 * SECOND && times.get(last) < end) {
                 least = Math.min(least, part);
             }
         }
@@ -224,14 +227,14 @@ class LimitSimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 5, 10})
-    void shouldSendTenReportsASecondWithWriteThroughAndBoundTheExcess(int count) {
+    @ValueSource(ints = {1, 2, 3, 5, 10, 20})
+    void shouldSendTenReportsASecondWithWriteThroughAndKeepTheLimitWithinOnePerCent(int count) {
         for (UnaryOperator<SharedLimit> kind : List.<UnaryOperator<SharedLimit>>of(
                 plain -> plain, plain -> plain.withBurst(25).forKey("ann"))) {
             form = kind;
             for (long othersFrom : new long[] {0, 12 * SECOND}) {
                 Range range = runWithWriteThrough(count, othersFrom, MILLI);
-                assertThat(range.most).as("others from %d", othersFrom).isLessThan(1 + 0.015 * count);
+                assertThat(range.most).as("others from %d", othersFrom).isLessThan(1.01);
                 assertThat(range.least).as("others from %d", othersFrom).isGreaterThan(1 - 0.015 * count);
             }
         }
@@ -239,10 +242,75 @@ class LimitSimulationTest {
 
     @Test
     void shouldGiveTheRestOfTheLimitToABusyInstanceWithWriteThrough() {
+        warmUpNanos = 2 * SECOND; // it begins with a third
         Range range = runWithWriteThrough(3, 0, 30 * MILLI);
 
         assertThat(range.least).isGreaterThan(0.97);
+        assertThat(instances.get(1).calls).as("wants 33 a second").isGreaterThan(400);
         assertThat(range.most).isLessThan(1.01);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 10, 20})
+    void shouldGiveMostOfTheLimitToALoneBusyInstanceWithWriteThrough(int count) {
+        Range range = runWithWriteThrough(count, 26 * SECOND, MILLI);
+
+        assertThat(range.least).isGreaterThan(0.95);
+        assertThat(range.most).isLessThan(1.01);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 10, 20})
+    void shouldGrantCallsBelowTheLimitAndKeepItInALaterFloodWithWriteThrough(int count) {
+        writesThrough = true;
+        rate = 500;
+        begin(count, count);
+        for (Instance instance : instances) {
+            at(random.nextLong(SECOND), () -> instance.load(20 * SECOND, 2 * count * SECOND / rate));
+            at(20 * SECOND, () -> instance.load(35 * SECOND, 2 * MILLI));
+        }
+
+        assertThat(run(35 * SECOND).most).isLessThan(1.01);
+        assertThat(given.stream().filter(time -> time / (10 * SECOND) == 1).count())
+                .as("half the limit is wanted")
+                .isGreaterThan(5 * rate * 95 / 100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 10, 20})
+    void shouldKeepTheLimitWhileLoadsComeAndGoWithWriteThrough(int count) {
+        writesThrough = true;
+        rate = 500;
+        double most = 0;
+        for (int seed = 0; seed < 5; seed++) {
+            begin(seed, count);
+            for (long from = 0; from < 32 * SECOND; from += 8 * SECOND) {
+                long until = from + 8 * SECOND;
+                for (Instance instance : instances) {
+                    long pause = count * (random.nextBoolean() ? MILLI / 2 : 10 * MILLI);
+                    if (random.nextInt(3) > 0) {
+                        at(from + random.nextLong(100 * MILLI), () -> instance.load(until, pause));
+                    }
+                }
+            }
+            most = Math.max(most, run(32 * SECOND).most);
+        }
+
+        assertThat(most).isLessThan(1.01);
+    }
+
+    @Test
+    void shouldSendAtMostTwentyReportsASecondInAFloodOfKeys() {
+        writesThrough = true;
+        begin(1, 1);
+        for (int key = 0; key < 30_000; key++) {
+            instances.get(0).limit.forKey("key " + key).tryAcquire();
+        }
+        at(SECOND / 2, () -> assertThat(commands).isBetween(9L, 11L));
+
+        run(SECOND);
+
+        assertThat(instances.get(0).ledger.bytes()).isZero();
     }
 
     private void checkAccuracy(int seeds) {

@@ -92,11 +92,7 @@ final class LimitWorkload implements Workload {
         // Each instance can have given the only permit, and those of the 200 ms until it notices a fault.
         int instances = world.machines().size();
         int whole = PERMITS * WINDOW_SECONDS;
-        int perMille = world.store == Store.DISPOSABLE ? 15 * instances : 10; // reports are rare with write-through
-        int most = whole
-                + whole * perMille / 1000
-                + 2 * instances
-                + (!disturbed ? 0 : strict ? instances * PERMITS / 4 : whole);
+        int most = whole * 101 / 100 + 2 * instances + (!disturbed ? 0 : strict ? instances * PERMITS / 4 : whole);
         world.check(
                 given <= most,
                 () -> given + " permits of a limit of " + whole + " in ten seconds in one " + place + "; strict: "
