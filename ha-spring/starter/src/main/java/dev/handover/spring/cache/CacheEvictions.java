@@ -117,6 +117,7 @@ final class CacheEvictions {
             byte @Nullable [] entry,
             byte @Nullable [] evicted,
             byte @Nullable [] cleared,
+            byte @Nullable [] trimmed,
             EvictedKeys.Position position) {}
 
     Seen see(Key key) {
@@ -128,6 +129,7 @@ final class CacheEvictions {
                 access.peek(map, name),
                 access.peek(stamps, stampOf(key)),
                 access.peek(stamps, prefix),
+                access.peek(stamps, StampTrimmer.LAST_TRIM),
                 position);
     }
 
@@ -137,11 +139,16 @@ final class CacheEvictions {
         Seen now = see(before.key); // first, so that the records cover all evictions up to its stamps
         boolean isUntouched = now.name.equals(before.name)
                 && Arrays.equals(now.entry, before.entry)
+                && Arrays.equals(now.trimmed, before.trimmed)
                 && generation(now.cleared) == generation(before.cleared)
                 && (before.key instanceof Key.Opaque opaque
                         ? !evictedKeys.mayContain(opaque, before.position)
                         : Arrays.equals(now.evicted, before.evicted));
         return isUntouched ? now : null;
+    }
+
+    boolean isUntouched(Seen before) {
+        return !isPending(before.key) && seeAgain(before) != null;
     }
 
     private static long generation(byte @Nullable [] cleared) {
@@ -154,6 +161,7 @@ final class CacheEvictions {
         require(transaction, map, seen.name, seen.entry);
         require(transaction, stamps, stampOf(seen.key), seen.evicted);
         require(transaction, stamps, prefix, seen.cleared);
+        require(transaction, stamps, StampTrimmer.LAST_TRIM, seen.trimmed);
         return transaction;
     }
 

@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -57,7 +58,15 @@ final class CacheTransaction implements TransactionSynchronization {
 
     /** Returns whether the values of other callers are outdated for this one. */
     boolean hasChanged(Key key) {
-        return isCleared || evicted.contains(key) || puts.containsKey(key);
+        Put own = puts.get(key);
+        return isCleared || evicted.contains(key) || own != null && own.fill == null;
+    }
+
+    /** Returns null unless it has filled the key. Any thread may ask for the value, which a later change hides. */
+    @Nullable
+    Supplier<byte @Nullable []> filled(Key key) {
+        Put own = puts.get(key);
+        return own == null ? null : () -> evictions.isUntouched(own.seen) ? own.value : null;
     }
 
     byte @Nullable [] read(Key key) {

@@ -58,9 +58,9 @@ final class SharedCache implements TypedCache {
             this.mayReplace = mayReplace;
         }
 
-        /** Returns whether a further caller may take its result without a confirmation. */
+        /** Returns whether a further caller may take its result, once the copy is confirmed. */
         boolean mayJoin() {
-            return bytes == null && evictions.seeAgain(seen) != null;
+            return bytes == null && evictions.isUntouched(seen);
         }
     }
 
@@ -83,6 +83,8 @@ final class SharedCache implements TypedCache {
     private final Put puts;
     /** What the copy had at the miss of a view that fills. */
     private volatile @Nullable Seen missed;
+    /** The same without a view, if the miss was the thread's last call. Its put is then most likely a fill. */
+    private final ThreadLocal<@Nullable Seen> lastMiss;
 
     SharedCache(
             Environment environment,
@@ -104,6 +106,7 @@ final class SharedCache implements TypedCache {
         types = new ValueTypes();
         expected = DeclaredType.ANY;
         puts = Put.UNKNOWN;
+        lastMiss = new ThreadLocal<>();
     }
 
     private SharedCache(SharedCache cache, DeclaredType expected, Put puts) {
@@ -120,6 +123,7 @@ final class SharedCache implements TypedCache {
         badReads = cache.badReads;
         loads = cache.loads;
         types = cache.types;
+        lastMiss = cache.lastMiss;
     }
 
     @Override
@@ -208,13 +212,19 @@ final class SharedCache implements TypedCache {
 
     @Override
     public @Nullable ValueWrapper get(Object key) {
-        return noteMiss(key, read(keyOf(key)));
+        ValueWrapper hit = noteMiss(key, read(keyOf(key)));
+        lastMiss.set(hit == null && puts == Put.UNKNOWN ? see(key) : null);
+        return hit;
+    }
+
+    private @Nullable Seen see(Object key) {
+        Key id = keyToWrite(key);
+        return id != null && id.isStorable() ? evictions.see(id) : null;
     }
 
     private @Nullable ValueWrapper noteMiss(Object key, @Nullable ValueWrapper hit) {
-        Key id = hit == null && puts == Put.FILL ? keyToWrite(key) : null;
-        if (id != null && id.isStorable()) {
-            missed = evictions.see(id);
+        if (hit == null && puts == Put.FILL) {
+            missed = see(key);
         }
         return hit;
     }
@@ -234,10 +244,14 @@ final class SharedCache implements TypedCache {
         if (transaction != null && transaction.hasChanged(id)) {
             return CompletableFuture.completedFuture(decode(transaction.read(id)));
         }
-        byte[] current = loads.containsKey(id) ? null : orMiss(() -> evictions.peekCurrent(id));
-        return current != null || orMiss(() -> unconfirmed(id)) == null
+        Supplier<byte @Nullable []> filled = transaction == null ? null : transaction.filled(id);
+        Supplier<byte @Nullable []> value = filled != null ? filled : () -> unconfirmed(id);
+        Load load = loads.get(id);
+        boolean mayBeReplaced = filled != null || load != null && load.mayReplace;
+        byte[] current = mayBeReplaced ? null : orMiss(() -> evictions.peekCurrent(id));
+        return current != null || orMiss(value) == null
                 ? CompletableFuture.completedFuture(decode(current))
-                : confirmation.get().thenApply(confirmed -> confirmed ? decode(orMiss(() -> unconfirmed(id))) : null);
+                : confirmation.get().thenApply(confirmed -> confirmed ? decode(orMiss(value)) : null);
     }
 
     /** Returns the value that is being stored, unless a change has overtaken it, or else that of the copy. */
@@ -246,7 +260,7 @@ final class SharedCache implements TypedCache {
         byte[] own = load == null ? null : load.bytes;
         if (load == null || own == null) {
             return writes.read(id);
-        } else if (!evictions.isPending(id) && evictions.seeAgain(load.seen) != null) {
+        } else if (evictions.isUntouched(load.seen)) {
             return own;
         }
         byte[] stored = writes.read(id);
@@ -292,13 +306,16 @@ final class SharedCache implements TypedCache {
             Load own = new Load(evictions.see(id), Thread.currentThread(), false);
             if (transaction() != null) { // the value may come from rows that are not committed
                 T value = call(key, loader);
-                fill(own.seen, value);
+                fill(own.seen, value, false);
                 return value;
             }
             Load other = loads.putIfAbsent(id, own);
             if (other == null) {
                 return load(key, loader, own);
-            } else if (other.loader == Thread.currentThread() || mustNotWait() || !other.mayJoin()) {
+            } else if (other.loader == Thread.currentThread()
+                    || mustNotWait()
+                    || !access.awaitConfirmation()
+                    || !other.mayJoin()) {
                 ValueWrapper present = read(id);
                 return present == null ? call(key, loader) : cast(present.get());
             }
@@ -375,7 +392,9 @@ final class SharedCache implements TypedCache {
         Load own = new Load(evictions.see(id), null, false);
         Load other = loads.putIfAbsent(id, own);
         if (other != null) {
-            return other.mayJoin() ? (CompletableFuture<T>) other.value : readOr(id, loader);
+            return access.confirmation()
+                    .thenCompose(confirmed ->
+                            confirmed && other.mayJoin() ? (CompletableFuture<T>) other.value : readOr(id, loader));
         }
         // An earlier load may have ended since the miss.
         readOr(id, () -> Objects.requireNonNull(loader.get(), "the loader has returned no future")
@@ -389,14 +408,21 @@ final class SharedCache implements TypedCache {
     @Override
     public void put(Object key, @Nullable Object value) {
         Key id = keyToWrite(key);
+        Seen miss = puts == Put.FILL ? missed : lastMiss.get();
+        lastMiss.remove();
         if (id == null || puts == Put.FILL && !id.isStorable()) {
             return;
         } else if (!id.isStorable()) {
             supersede(id);
             return;
         } else if (puts == Put.FILL) {
-            Seen miss = missed;
-            fill(miss != null && miss.key().equals(id) ? miss : evictions.see(id), value);
+            fill(miss != null && miss.key().equals(id) ? miss : evictions.see(id), value, false);
+            return;
+        } else if (puts == Put.UNKNOWN
+                && miss != null
+                && miss.key().equals(id)
+                && Arrays.equals(miss.entry(), evictions.see(id).entry())) {
+            fill(miss, value, true);
             return;
         }
         byte[] bytes = writes.encoded(() -> encode(value));
@@ -415,14 +441,18 @@ final class SharedCache implements TypedCache {
         }
     }
 
-    /** Stores the value of a miss in the background, unless its key is written or evicted first. */
-    private void fill(Seen miss, @Nullable Object value) {
+    /**
+     * Stores the value of a miss in the background, unless its key is written or evicted first.
+     *
+     * @param mayReplace whether it may be a change after all, so that no other value may stay
+     */
+    private void fill(Seen miss, @Nullable Object value, boolean mayReplace) {
         byte[] bytes = writes.encoded(() -> encode(value));
         CacheTransaction transaction = transaction();
         Runnable store = () -> {
-            Load own = new Load(miss, null, false);
+            Load own = new Load(miss, null, mayReplace);
             own.value.complete(value);
-            if (loads.putIfAbsent(miss.key(), own) == null) {
+            if (loads.merge(miss.key(), own, (other, next) -> mayReplace ? next : other) == own) {
                 storeLater(own, bytes);
             }
         };
@@ -450,7 +480,9 @@ final class SharedCache implements TypedCache {
 
     private void storeLater(Load load, byte @Nullable [] bytes) {
         load.bytes = bytes;
-        if (bytes == null || !writes.later(bytes, () -> store(load, bytes))) {
+        // If the miss only lacked a confirmation, a write would suspend the key's leases and cause further misses.
+        boolean isNeedless = !load.mayReplace && decode(orMiss(() -> writes.read(load.seen.key()))) != null;
+        if (bytes == null || isNeedless || !writes.later(bytes, () -> store(load, bytes))) {
             if (load.mayReplace) {
                 evictions.evictLater(load.seen.key());
             }
@@ -498,6 +530,7 @@ final class SharedCache implements TypedCache {
         if (id == null) {
             return false;
         }
+        lastMiss.remove();
         loads.remove(id);
         CacheTransaction transaction = transaction();
         if (transaction != null) {
@@ -516,6 +549,7 @@ final class SharedCache implements TypedCache {
 
     @Override
     public void clear() {
+        lastMiss.remove();
         loads.clear();
         CacheTransaction transaction = transaction();
         if (transaction != null) {

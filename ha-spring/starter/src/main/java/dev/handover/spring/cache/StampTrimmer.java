@@ -23,6 +23,9 @@ final class StampTrimmer {
     /** The size of the cache of stamps. It has room for those that arrive during a removal. */
     static final long MAX_BYTES = 4 << 20;
 
+    /** The key of a stamp that each removal changes. A key without a stamp may have been evicted before that. */
+    static final String LAST_TRIM = "trimmed";
+
     private static final Logger LOG = Loggers.of(StampTrimmer.class);
 
     /** Has room for about 7,000 stamps. */
@@ -73,6 +76,7 @@ final class StampTrimmer {
                         stamps,
                         (name, value, version) -> all.add(new Stamp(name, Objects.requireNonNull(value), version)))
                 .run();
+        all.removeIf(stamp -> stamp.name.equals(LAST_TRIM));
         all.sort(Comparator.comparingLong(Stamp::version));
 
         List<String> anchors = new ArrayList<>();
@@ -84,7 +88,7 @@ final class StampTrimmer {
                 continue;
             }
             if (removed++ % MAX_IN_A_COMMAND == 0) {
-                removals.add(shared.transaction());
+                removals.add(shared.transaction().put(stamps, LAST_TRIM, stamp.value));
             }
             SharedTransaction removal = removals.get(removals.size() - 1);
             removal.ifEquals(stamps, stamp.name, stamp.value).remove(stamps, stamp.name);

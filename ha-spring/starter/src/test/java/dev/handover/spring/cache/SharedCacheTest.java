@@ -294,6 +294,102 @@ class SharedCacheTest {
     }
 
     @Test
+    void shouldNotWaitForThePutAfterAMissOfAWrappedCache() throws Exception {
+        cache.put(1, "older");
+        cluster.isolate("node-2");
+
+        long began = environment.nanoTime();
+        for (int key : List.of(1, 2)) {
+            assertThat(cache.get(key)).isNull();
+            cache.put(key, "loaded");
+        }
+        assertThat(since(began)).isLessThan(Duration.ofMillis(110));
+
+        cluster.heal();
+        cluster.awaitInSync();
+        cluster.sleep(Duration.ofSeconds(2));
+        assertThat(other.get(1, String.class))
+                .as("the put may have been a change")
+                .isNotEqualTo("older");
+    }
+
+    @Test
+    void shouldReplaceAValueThatWasStoredAfterTheMissOfAWrappedCache() throws Exception {
+        assertThat(cache.get(1)).isNull();
+        other.put(1, "older");
+        settle();
+
+        cache.put(1, "newer");
+
+        assertThat(other.get(1, String.class)).isEqualTo("newer");
+    }
+
+    @Test
+    void shouldNotJoinALoadThatBeganBeforeAnEviction() throws Exception {
+        CompletableFuture<String> loading = environment.newFuture();
+        cache.retrieve(1, () -> loading);
+        cluster.isolate("node-2");
+        other.evict(1);
+
+        var blocking = onThread(() -> cache.get(1, () -> "newer"));
+        var future = cache.retrieve(1, () -> CompletableFuture.completedFuture("newer"));
+        settle();
+        loading.complete("older");
+
+        assertThat(List.of(Await.get(blocking), Await.get(future))).containsOnly("newer");
+    }
+
+    @Test
+    void shouldNotFillAfterAnEvictionWhoseStampWasTrimmed() throws Exception {
+        cache = manager("node-2").getCache("never cleared");
+        other = manager("node-3").getCache("never cleared");
+        Cache call = afterMiss(1);
+        other.evict(1);
+        evictMany(other);
+        settle();
+
+        call.put(1, "older");
+
+        assertThat(cache.get(1)).isNull();
+        settle();
+        assertThat(other.get(1)).isNull();
+        assertThat(isCachedDespite(1, () -> {})).isTrue();
+    }
+
+    @Test
+    void shouldNotReturnTheFillOfATransactionAfterAnEviction() {
+        transactions().executeWithoutResult(transaction -> {
+            afterMiss(1).put(1, "older");
+            assertThat(cache.get(1, String.class)).isEqualTo("older");
+            environment.join(onThread(() -> other.evictIfPresent(1)));
+
+            afterMiss(1).put(1, "newer");
+            assertThat(cache.get(1, String.class)).isEqualTo("newer");
+        });
+    }
+
+    @Test
+    void shouldHitUnderALeaseWhileAnOvertakenLoadRuns() throws Exception {
+        restartWithLeases();
+        cache.retrieve(1, CompletableFuture::new);
+        other.put(1, "stored");
+        cluster.sleep(Duration.ofSeconds(2));
+
+        assertThat(cache.retrieve(1)).isDone();
+    }
+
+    @Test
+    void shouldNotRewriteAValueThatWasMissedForLackOfAConfirmation() throws Exception {
+        cache.put(1, "stored");
+        cluster.isolate("node-2");
+
+        afterMiss(1).put(1, "loaded");
+        assertThat(cache.get(1, () -> "loaded")).isEqualTo("loaded");
+
+        assertThat(((SharedCache) cache).isIdle()).isTrue();
+    }
+
+    @Test
     void shouldRefuseAChangeAfterOneTimeOut() {
         cluster.isolate("node-2");
         long began = environment.nanoTime();
@@ -694,7 +790,7 @@ class SharedCacheTest {
         loading.complete("loaded");
         cache.put(2, null);
 
-        assertThat(List.of(first, second)).allSatisfy(one -> assertThat(one).isCompletedWithValue("loaded"));
+        assertThat(first).isCompletedWithValue("loaded");
         CompletableFuture<?> stored = cache.retrieve(2);
         assertThat(cache.retrieve(3, () -> CompletableFuture.failedFuture(new IOException("down"))))
                 .isCompletedExceptionally();
@@ -702,6 +798,7 @@ class SharedCacheTest {
                 .isCompletedWithValue("again");
         assertThat(Duration.ofNanos(environment.nanoTime() - began)).isLessThan(Duration.ofMillis(1));
         assertThat(((Cache.ValueWrapper) Await.get(stored)).get()).isNull();
+        assertThat(Await.get(second)).isEqualTo("loaded");
         settle();
         assertThat(other.get(1, String.class)).isEqualTo("loaded");
         assertThat(other.get(2)).isNotNull();
@@ -733,7 +830,7 @@ class SharedCacheTest {
         var entries = SharedState.of(cluster.log("node-2"), cluster.stateMachine("node-2"))
                 .cache("c", SharedCacheManager.BYTES, 1 << 20);
         for (Object value : List.of(new Price1(320), List.of(new Price1(320)), new Tax1(), new Lines1(List.of(1L)))) {
-            cache.put(1, value);
+            changing(cache).put(1, value);
             assertThat(cache.get(1)).isNotNull();
 
             byte[] changed = entries.compute("Integer:1:1", stored -> new String(stored, ISO_8859_1)
