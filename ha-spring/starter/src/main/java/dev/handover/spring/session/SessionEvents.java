@@ -112,7 +112,7 @@ final class SessionEvents implements AutoCloseable {
                 left.add(session.createdMillis());
             } else if (claim(session.id(), true)) {
                 publish(
-                        session.remainingMillis(clock.logMillis()) <= LAG_MILLIS
+                        session.mayHaveExpired(clock.logMillis() + LAG_MILLIS)
                                 ? new SessionExpiredEvent(source, sessions.apply(session))
                                 : new SessionDeletedEvent(source, sessions.apply(session)));
             }

@@ -75,6 +75,12 @@ record StoredSession(
         return lifetime == FOREVER ? FOREVER : lifetime - Math.max(0, logMillis - accessedLogMillis);
     }
 
+    /** Returns whether it can have expired at this time of the log. Preview 12 leaves no time for an outage. */
+    boolean mayHaveExpired(long logMillis) {
+        return lifetimeMillis() != FOREVER
+                && logMillis - accessedLogMillis >= timeoutMillis + 2 * writeIntervalMillis();
+    }
+
     /** Returns about how much of the shared state's room it takes, with its place in the index. */
     long bytes() {
         long bytes = ENTRY_BYTES + id.length() + (principal == null ? 0 : ENTRY_BYTES + principal.length());

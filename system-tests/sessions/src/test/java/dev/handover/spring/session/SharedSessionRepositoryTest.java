@@ -638,6 +638,21 @@ class SharedSessionRepositoryTest {
     }
 
     @Test
+    void shouldPublishASessionAsExpiredThatEndsWhenPreview12LetsItExpire() throws InterruptedException {
+        Consumer<Session> minute = session -> session.setMaxInactiveInterval(Duration.ofMinutes(1));
+        List<String> ids = List.of(a.create(minute), a.create(minute));
+        sleep(59_000);
+        List<String> events = eventsOf(c);
+
+        for (String id : ids) {
+            a.sessions.deleteById(id); // the others see only that it is gone
+            sleep(7_000);
+        }
+
+        assertThat(events).endsWith("SessionDeletedEvent[]", "SessionExpiredEvent[]");
+    }
+
+    @Test
     void shouldStoreBothLoginsOfADoubleClick() {
         String id = a.create(session -> session.setAttribute("cart", "tea"));
         List<Session> clicks = List.of(b.begin(id), c.begin(id));
