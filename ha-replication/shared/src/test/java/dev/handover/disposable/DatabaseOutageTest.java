@@ -3,7 +3,9 @@ package dev.handover.disposable;
 import static dev.handover.disposable.Pods.STATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.archive.internal.database.ArchiveTable;
 import dev.handover.disposable.Pods.Pod;
+import dev.handover.replication.protocol.internal.FeatureLevels;
 import dev.handover.replication.typed.Codec;
 import dev.handover.shared.SharedLimit;
 import dev.handover.shared.SharedLock;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What locks, caches and rate limits do with write-through, also while the database is away. */
 class DatabaseOutageTest {
@@ -98,6 +101,23 @@ class DatabaseOutageTest {
         assertThat(next).isNotDone();
         pods.await(Duration.ofSeconds(15), "the rival gets the lock", next::isDone);
         assertThat(next.join().token()).isGreaterThan(lock.token());
+    }
+
+    /** A node of preview 12 counts the silence of an owner also while its probes stall. */
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevels.SHARED_STATE, FeatureLevels.LONG_LEASE})
+    void shouldRenewALockWithoutCommitsOnlyAtTheLevelOfTheLongLease(int level) {
+        try (Pods others = new Pods()) {
+            others.settings = builder -> builder.maxFeatureLevel(level);
+            Pod owner = others.start(3).get(0);
+            others.pass(5);
+            SharedLock lock = owner.call(() -> owner.shared.lock("job", Duration.ZERO));
+
+            others.database.lock(ArchiveTable.NAME, process -> true);
+            others.pass(12);
+
+            assertThat(owner.call(lock::isValid)).isEqualTo(level == FeatureLevels.LONG_LEASE);
+        }
     }
 
     @Test
