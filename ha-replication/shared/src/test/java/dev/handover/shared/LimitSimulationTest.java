@@ -299,6 +299,21 @@ class LimitSimulationTest {
         assertThat(most).isLessThan(1.01);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 5, 10, 20})
+    void shouldExceedASmallLimitByAtMostTwoPermitsForEachInstanceWithWriteThrough(int count) {
+        writesThrough = true;
+        rate = 20;
+        for (int seed = 0; seed < 20; seed++) {
+            begin(seed, count);
+            for (Instance instance : instances) {
+                at(random.nextLong(15 * SECOND), () -> instance.load(30 * SECOND, 20 * MILLI));
+            }
+
+            assertThat(run(30 * SECOND).most).as("seed %d", seed).isBetween(0.9, 1.01 + 2.0 * count / (10 * rate));
+        }
+    }
+
     @Test
     void shouldSendAtMostTwentyReportsASecondInAFloodOfKeys() {
         writesThrough = true;
