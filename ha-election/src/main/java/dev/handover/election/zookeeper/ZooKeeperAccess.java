@@ -25,8 +25,8 @@ import org.apache.zookeeper.data.ACL;
  */
 public final class ZooKeeperAccess {
     /**
-     * No credentials: the default. Znodes are open to every client of ZooKeeper, unless the JVM has a SASL login. Then a
-     * new cluster or election admits only that login, and an existing one keeps its access list.
+     * No credentials: the default. Znodes are open to every client of ZooKeeper, unless the JVM has a SASL login. Then
+     * a new cluster or election admits only that login, and an existing one keeps its access list.
      */
     public static final ZooKeeperAccess OPEN = new ZooKeeperAccess(List.of(), ZooDefs.Ids.OPEN_ACL_UNSAFE, true);
 

@@ -12,6 +12,7 @@ import dev.handover.replication.storage.StorageOptions;
 import dev.handover.replication.storage.internal.FaultyDisk;
 import dev.handover.replication.storage.internal.JournalProbe;
 import dev.handover.testkit.internal.memory.TestNodes;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -116,7 +117,8 @@ final class ManyLogs implements AutoCloseable {
                 counter = onTheWay;
             }
             counter.incrementAndGet();
-            to.submit(bytes(mine + FILLER.repeat(fillers))).whenComplete((answer, reason) -> {
+            // callbacks run in the order of the log, and stages of futures do not
+            to.submit(ByteBuffer.wrap(bytes(mine + FILLER.repeat(fillers))), (answer, reason) -> {
                 if (reason == null) {
                     acknowledged(mine, answer);
                     acknowledgements.incrementAndGet();

@@ -271,7 +271,7 @@ class SlowReplicaTest {
             Registration disk = cluster.logs.holdForce(GROUP, B);
             Await.until("b is removed", () -> !isMember(a, B));
             long bytes = LogEntry.barrier(1, 1, 1, new byte[size]).size();
-            long perSecond = 64 * 1000 / (2 * BUSY.toMillis()); // alone: while some are forced, the others wait
+            long perSecond = 64 * 1000 / (3 * BUSY.toMillis()); // alone: a sync of others, its own, and its record's
             cluster.network.slow(A, B, perSecond * bytes * 2 / 5); // half of it may still be near enough (R8)
             disk.close();
             Await.until("b is back", () -> isMember(a, B));

@@ -223,7 +223,7 @@ class StagesTest {
             List<CompletableFuture<Void>> all = beforeAnswers(() -> IntStream.range(0, 300)
                     .mapToObj(i -> log.read(Consistency.LOCAL, () -> 1).thenRun(() -> applier()
                             .environment()
-                            .join(CompletableFuture.allOf(log.submit(bytes("a")), log.submit(bytes("b"))))))
+                            .join(log.submit(bytes("a")).runAfterBoth(log.submit(bytes("b")), () -> {}))))
                     .toList());
             Await.until("all end", Duration.ofSeconds(3), () -> all.stream().allMatch(CompletableFuture::isDone));
             all.forEach(CompletableFuture::join);

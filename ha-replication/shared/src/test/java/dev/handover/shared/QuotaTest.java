@@ -11,9 +11,11 @@ import dev.handover.TestEnvironment;
 import dev.handover.Tier;
 import dev.handover.internal.Environment;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.Simulated;
 import dev.handover.replication.SimulatedTests;
 import dev.handover.replication.StateMachine;
+import dev.handover.replication.internal.OwnCopy;
 import dev.handover.replication.storage.StorageOptions;
 import dev.handover.replication.typed.Codec;
 import dev.handover.testkit.InMemoryCluster;
@@ -62,7 +64,7 @@ class QuotaTest {
     /** Waits until the announced room for entries is within these bounds. */
     private void awaitRoom(SharedState state, long least, long most) {
         SharedMachine machine = (SharedMachine) clusters.stream()
-                .filter(cluster -> cluster.log("node-1") == state.log())
+                .filter(cluster -> ((OwnCopy) cluster.log("node-1")).direct(ReplicatedLog.class) == state.log())
                 .findFirst()
                 .orElseThrow()
                 .stateMachine("node-1");

@@ -55,7 +55,7 @@ class DisposableDisastersTest {
                     .filteredOn(proof -> proof.failure() == Failure.KILLED)
                     .singleElement()
                     .satisfies(proof -> {
-                        assertThat(proof.state()).isEqualTo(Proof.State.MISSED);
+                        assertThat(proof.state()).as("nothing is lost").isEqualTo(Proof.State.MEASURED);
                         assertThat(proof.recovery()).isGreaterThan(world.platform.lease);
                     });
         };

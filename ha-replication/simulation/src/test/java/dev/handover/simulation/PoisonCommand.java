@@ -24,9 +24,14 @@ final class PoisonCommand implements Procedure {
                 world.running().stream().map(one -> one.process).toList();
         try (Period down = world.disturbances.begin(Kind.ALL_DOWN, old);
                 Period silence = world.disturbances.begin(Kind.SILENCE, old)) {
-            world.platform.database.lock(ArchiveTable.NAME, lagging::contains);
-            world.sleep(1500);
-            poison(world);
+            if (world.platform.writesThrough()) { // the command commits only with the table
+                poison(world);
+                world.platform.database.lock(ArchiveTable.NAME, lagging::contains);
+            } else {
+                world.platform.database.lock(ArchiveTable.NAME, lagging::contains);
+                world.sleep(1500);
+                poison(world);
+            }
             boolean startsBeside = world.random.nextInt(3) > 0;
             if (startsBeside) {
                 world.platform.add(3);
