@@ -145,7 +145,8 @@ final class Locator {
             if (context == null || security.tls() != null) {
                 throw new IOException(context == null ? noNode(e) : explainTls(at, e), e);
             }
-            return askWithoutTls(at); // a node says what it requires, and one of preview 12 answers
+            Reply plain = askWithoutTls(at); // only to explain; its directions are not trusted
+            throw new IOException(plain.kind() == Kind.DIRECTIONS ? ProcessKey.NO_TLS : explain(plain), e);
         }
     }
 

@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,9 @@ final class Authentication {
         void proven();
 
         void unproven(Failure failure, String reason);
+
+        /** The other side has proved a key that is not known as this node's. The verdict can take seconds. */
+        default void unknownKey() {}
     }
 
     /**
@@ -133,7 +137,9 @@ final class Authentication {
                 bytes.release();
                 outcome.unproven(
                         keys.trust().acceptsOld(node) ? Failure.OLD : Failure.UNTRUSTED,
-                        "the process there does not speak TLS. " + OLD_NODES);
+                        shared.self().isTool()
+                                ? ProcessKey.NO_TLS
+                                : "the process there does not speak TLS. " + OLD_NODES);
                 return;
             } else if (node == null && first == TLS_HANDSHAKE) {
                 context.pipeline().addAfter(context.name(), null, handler(keys));
@@ -176,9 +182,11 @@ final class Authentication {
         } else if (!ProcessKey.isOfProcess(certificate)) {
             verdict.accept(false);
         } else {
-            keys.trust()
-                    .isAnnounced(node, ProcessKey.fingerprint(certificate))
-                    .thenAcceptAsync(verdict, channel.eventLoop()); // a closed transport needs no verdict
+            CompletableFuture<Boolean> announced = keys.trust().isAnnounced(node, ProcessKey.fingerprint(certificate));
+            announced.thenAcceptAsync(verdict, channel.eventLoop()); // a closed transport needs no verdict
+            if (!announced.isDone()) {
+                outcome.unknownKey();
+            }
         }
     }
 

@@ -338,6 +338,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
         }
     }
 
+    @Override
+    public void unknownKey() {
+        if (dialled != null && phase != Phase.CLOSED) {
+            dialled.dial().answeredWithoutProof(otherProcess());
+        }
+    }
+
     /** Continues if the other side may speak as this node, and refuses it otherwise. */
     private void whenAdmitted(NodeId speaker, int highestVersion, Runnable next) {
         phase = Phase.EXAMINING;
@@ -348,7 +355,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
             } else if (admitted) {
                 next.run();
             } else if (speaker.equals(hub.self()) && trust != null && trust.announcesKeys()) {
-                refuse(hub.refuseOwnId(channel)); // it cannot announce its key while this process has the id
+                refuse(Hub.refusalOfOwnId(speaker)); // a real duplicate stops itself; a stranger must raise no alarm
+                hub.rejected(speaker, "a process that has announced no key uses this node's id", channel);
             } else {
                 unproven(
                         Authentication.Failure.UNTRUSTED,

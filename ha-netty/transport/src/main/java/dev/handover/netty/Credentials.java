@@ -58,7 +58,7 @@ record Credentials(@Nullable Tls tls, @Nullable Keys keys, @Nullable PeerTrust t
                     + ". Or give all of them certificates (docs/operations/security.md)");
         }
         ProcessKey key = new ProcessKey(secret);
-        trust.ownKey(ProcessKey.fingerprint(key.certificate()));
+        trust.ownKey(ProcessKey.fingerprint(key.certificate()), secret != null);
         return new Credentials(null, new Keys(key, key.context(true), trust), trust, stored);
     }
 

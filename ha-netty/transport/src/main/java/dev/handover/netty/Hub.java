@@ -442,7 +442,7 @@ final class Hub {
     }
 
     /** Reports another process with this node's id, and returns the refusal. */
-    String refuseOwnId(Channel channel) {
+    private String refuseOwnId(Channel channel) {
         listener.duplicate(
                 self,
                 "two processes run as node " + self + ": this one, and one that connects from "

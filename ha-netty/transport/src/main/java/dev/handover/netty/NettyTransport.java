@@ -287,7 +287,7 @@ public final class NettyTransport implements Transport, Expiring {
                         advertised.getHostString(), advertised.getPort() == 0 ? local.getPort() : advertised.getPort());
     }
 
-    /** {@inheritDoc} It takes at most twice {@link Builder#handshakeTimeout}. */
+    /** {@inheritDoc} It takes at most both time-outs of {@link Builder#handshakeTimeout}, by default 32 s. */
     @Override
     public CompletableFuture<Boolean> hasDuplicateAt(InetSocketAddress address) {
         Running now = started();
@@ -295,8 +295,7 @@ public final class NettyTransport implements Transport, Expiring {
         if (!execute(now, () -> now.hub().findDuplicate(address, found))) {
             found.complete(false);
         }
-        return Timers.SHARED.completeOnTimeout(
-                found, false, 2 * options.connectTimeout().toNanos(), TimeUnit.NANOSECONDS);
+        return withinHandshake(found, false);
     }
 
     @Override
@@ -306,8 +305,12 @@ public final class NettyTransport implements Transport, Expiring {
         if (!execute(now, () -> now.hub().findGreeting(node, address, found))) {
             found.complete(Optional.empty());
         }
-        return Timers.SHARED.completeOnTimeout(
-                found, Optional.empty(), 2 * options.connectTimeout().toNanos(), TimeUnit.NANOSECONDS);
+        return withinHandshake(found, Optional.empty());
+    }
+
+    private <T> CompletableFuture<T> withinHandshake(CompletableFuture<T> answer, T otherwise) {
+        Duration limit = options.connectTimeout().plus(options.handshakeTimeout());
+        return Timers.SHARED.completeOnTimeout(answer, otherwise, limit.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     @Override

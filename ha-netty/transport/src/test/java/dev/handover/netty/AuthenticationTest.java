@@ -10,6 +10,7 @@ import dev.handover.NodeId;
 import dev.handover.Tier;
 import dev.handover.netty.internal.ProcessKey;
 import dev.handover.replication.protocol.internal.Message.Registers;
+import dev.handover.replication.transport.Hello;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,12 +19,17 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -82,7 +88,7 @@ class AuthenticationTest {
     void shouldShowNeitherNamesNorMessagesToTheNetwork(boolean voters) throws Exception {
         Node a = voters ? voter("first-node") : member("first-node");
         Node b = voters ? voter("second-node") : member("second-node");
-        a.transport.connectTo(Map.of(b.id, relay(b, null)));
+        a.transport.connectTo(Map.of(b.id, relay(() -> b, null)));
         a.await("connected", b.id);
 
         a.send(b, new Registers("a session's id".repeat(100).getBytes(ISO_8859_1)));
@@ -117,6 +123,43 @@ class AuthenticationTest {
         assertThat(Await.get(first.transport.hasDuplicateAt(second.address())))
                 .as("the word of a stranger")
                 .isFalse();
+        assertThat(first.count("duplicate")).as("an alarm without a proof").isZero();
+    }
+
+    @Test
+    void shouldAwaitASlowHandshakeWhenItAsksForAProcess() throws Exception {
+        Node first = member("a");
+        Node b = member("b");
+        Trust slow = new Trust(store);
+        slow.read = new CompletableFuture<>();
+        Node second = keep(slow.start("a", NettyTransport.listen("127.0.0.1", 0)));
+
+        CompletableFuture<Boolean> duplicate = second.transport.hasDuplicateAt(first.address());
+        CompletableFuture<Optional<Hello>> greeting = second.transport.greetingAt(b.id, b.address());
+        assertThatThrownBy(() -> CompletableFuture.anyOf(duplicate, greeting).get(5, TimeUnit.SECONDS))
+                .isInstanceOf(TimeoutException.class);
+        slow.read.complete(null);
+
+        assertThat(Await.get(duplicate)).isTrue();
+        assertThat(Await.get(greeting)).contains(b.hello());
+    }
+
+    @Test
+    void shouldReportTheEndOfAPeerBeforeItHasLookedUpTheKeyAtItsAddress() throws Exception {
+        Trust trust = new Trust(store);
+        Node a = start("a", trust, Trust.SECRET);
+        Node b = member("b");
+        AtomicReference<Node> listening = new AtomicReference<>(b);
+        a.transport.connectTo(Map.of(b.id, relay(listening::get, null))); // so that no port refuses
+        a.await("connected", b.id);
+        trust.read = new CompletableFuture<>();
+        listening.set(member("b"));
+
+        b.close();
+
+        a.await("refused", b.id);
+        trust.read.complete(null);
+        a.await("connected", b.id, 2);
     }
 
     @Test
@@ -139,7 +182,7 @@ class AuthenticationTest {
         Node a = voter("a");
         Node b = voter("b");
 
-        a.transport.connectTo(Map.of(b.id, relay(b, new ProcessKey(OTHER_SECRET).context(true))));
+        a.transport.connectTo(Map.of(b.id, relay(() -> b, new ProcessKey(OTHER_SECRET).context(true))));
 
         assertThat(a.await("rejected", b.id, 2).detail()).contains("not have the same secret");
         assertThat(relayed).isEmpty();
@@ -264,7 +307,7 @@ class AuthenticationTest {
     // ---- a relay
 
     /** Returns the address of a relay that notes what passes. With a context, it ends TLS on both sides. */
-    private InetSocketAddress relay(Node target, SSLContext decrypting) throws IOException {
+    private InetSocketAddress relay(Supplier<Node> target, SSLContext decrypting) throws IOException {
         ServerSocket port = keep(new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1")));
         threads.submit((Callable<?>) () -> {
             while (true) { // until the port is closed
@@ -272,7 +315,7 @@ class AuthenticationTest {
                 Socket near = decrypting == null
                         ? accepted
                         : decrypting.getSocketFactory().createSocket(accepted, null, true);
-                Socket far = keep(decrypting == null ? plain(target) : secured(decrypting, target));
+                Socket far = keep(decrypting == null ? plain(target.get()) : secured(decrypting, target.get()));
                 threads.submit(() -> pump(near, far));
                 threads.submit(() -> pump(far, near));
             }

@@ -19,6 +19,9 @@ final class Trust implements PeerTrust {
     volatile boolean writes = true;
     volatile boolean acceptsOld;
     volatile List<byte[]> storedSecrets = List.of();
+    /** Completes when the store has been read. */
+    volatile CompletableFuture<?> read = CompletableFuture.completedFuture(null);
+
     private NodeId self;
 
     Trust(Map<String, NodeId> store) {
@@ -30,12 +33,16 @@ final class Trust implements PeerTrust {
     }
 
     Node start(String id, NettyTransport.Builder settings) throws IOException {
-        Node node = new Node(
+        return start(
                 id,
                 settings.handshakeTimeout(Await.LIMIT)
                         .rejectedRedial(Duration.ofMillis(50))
                         .closeTimeout(Duration.ofMillis(50))
                         .build());
+    }
+
+    Node start(String id, NettyTransport transport) throws IOException {
+        Node node = new Node(id, transport);
         self = node.id;
         node.transport.requireSecret(this);
         node.transport.start(node.id, node);
@@ -53,7 +60,7 @@ final class Trust implements PeerTrust {
     }
 
     @Override
-    public void ownKey(String fingerprint) {
+    public void ownKey(String fingerprint, boolean hasSecret) {
         if (store != null && writes) {
             store.put(fingerprint, self);
         }
@@ -66,7 +73,7 @@ final class Trust implements PeerTrust {
 
     @Override
     public CompletableFuture<Boolean> isAnnounced(NodeId node, String fingerprint) {
-        return CompletableFuture.completedFuture(store != null && node.equals(store.get(fingerprint)));
+        return read.thenApply(done -> store != null && node.equals(store.get(fingerprint)));
     }
 
     @Override

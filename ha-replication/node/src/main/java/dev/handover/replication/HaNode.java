@@ -225,7 +225,8 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
     /**
      * Returns the node ids under which two running processes have connected during the last 30 s, as far as this node
      * has seen it, with both addresses in words. Such processes disturb each other: give one of them another id.
-     * With a database, a second process with this node's own id is only logged, because it may use a copy.
+     * A process with this node's own id is only logged if it is not authenticated, or the store is a database, of
+     * which it may use a copy.
      */
     public SortedMap<NodeId, String> duplicateNodes() {
         return runtime.idCheck().duplicates();

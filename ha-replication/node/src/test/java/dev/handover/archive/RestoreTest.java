@@ -30,6 +30,7 @@ import dev.handover.replication.StateMachine;
 import dev.handover.replication.protocol.internal.LogEntry;
 import dev.handover.replication.recovery.internal.CommittedPosition;
 import dev.handover.replication.storage.internal.OfflineLog;
+import dev.handover.replication.storage.internal.OldPeersFile;
 import dev.handover.testkit.internal.memory.InMemoryConfigurationStore;
 import dev.handover.testkit.internal.memory.InMemoryNetwork;
 import java.io.IOException;
@@ -521,7 +522,7 @@ class RestoreTest {
             }
             assertRestored(directory, 59);
             try (Stream<Path> files = Files.list(directory)) {
-                assertThat(files).containsExactly(directory.resolve("orders"));
+                assertThat(files).containsExactlyInAnyOrder(directory.resolve("orders"), OldPeersFile.in(directory));
             }
         }
     }

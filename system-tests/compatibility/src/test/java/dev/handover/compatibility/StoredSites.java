@@ -92,6 +92,12 @@ final class StoredSites implements AutoCloseable {
         return site.stream().map(name -> name + "=127.0.0.1:" + ports.get(name)).collect(Collectors.joining(","));
     }
 
+    /** Returns what the {@code ha-admin} on the class path prints of a site. */
+    String status(List<String> site, boolean hasSecret) {
+        Program admin = Program.java(AdminMain.class).with("status", "--voters", voters(site));
+        return (hasSecret ? admin : admin.env("HANDOVER_SECRET", "")).run().output();
+    }
+
     /** Switches with the {@code ha-admin} on the class path. A switch that is refused has changed nothing. */
     void switchSites(List<String> from, List<String> to) throws Exception {
         Await.value(

@@ -82,6 +82,9 @@ class StoredSitesTest {
                 }
                 assertAllHave(sites, written);
                 sites.node(upgraded).snapshot();
+                if (upgraded.equals("a1") || upgraded.equals("a2")) { // the secret serves once most voters are upgraded
+                    assertThat(sites.status(FIRST, upgraded.equals("a2"))).containsPattern("a3.*(LEADER|FOLLOWER)");
+                }
             }
             for (String name : ALL) {
                 Await.until(name + " refuses the old handshake", () -> !sites.answersStrangers(name));

@@ -7,6 +7,7 @@ import dev.handover.io.internal.FileSystemRules;
 import dev.handover.io.internal.PrivateDirectories;
 import dev.handover.io.internal.ProcessLock;
 import dev.handover.replication.storage.internal.OfflineLog;
+import dev.handover.replication.storage.internal.OldPeersFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -112,6 +113,7 @@ public final class RestoreDirectory implements Closeable {
     /** Moves the directory to its final name, durably. */
     public void complete() throws IOException, RestoreRefusedException {
         checkAbsent(target);
+        OldPeersFile.createIfNew(parent(target));
         if (Files.exists(target)) { // it stays, because it may have files of the system
             delete(target.resolve("new"));
             delete(target.resolve(LOG));

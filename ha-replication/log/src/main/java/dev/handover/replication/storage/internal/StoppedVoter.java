@@ -31,11 +31,13 @@ public final class StoppedVoter implements Closeable {
     private static final String RECOVERED = "recovered";
     private static final Pattern ID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
+    private final Path dataDirectory;
     private final Path directory;
     private final NodeId node;
     private final ProcessLock lock;
 
-    private StoppedVoter(Path directory, NodeId node, ProcessLock lock) {
+    private StoppedVoter(Path dataDirectory, Path directory, NodeId node, ProcessLock lock) {
+        this.dataDirectory = dataDirectory;
         this.directory = directory;
         this.node = node;
         this.lock = lock;
@@ -45,7 +47,7 @@ public final class StoppedVoter implements Closeable {
     public static @Nullable StoppedVoter tryLock(Path dataDirectory, NodeId node) throws IOException {
         Path directory = LogDirectory.create(Disk.REAL, VoterFile.directoryIn(dataDirectory));
         ProcessLock lock = ProcessLock.tryAcquire(directory, VoterFile.LOCK);
-        return lock == null ? null : new StoppedVoter(directory, node, lock);
+        return lock == null ? null : new StoppedVoter(dataDirectory, directory, node, lock);
     }
 
     /** Returns the id of the store that the last recovery has founded with this data directory; null if none has. */
@@ -61,6 +63,11 @@ public final class StoppedVoter implements Closeable {
     public static boolean hasTracesOfRecovery(Path dataDirectory) {
         return Files.exists(VoterFile.directoryIn(dataDirectory).resolve(REPLACED + 1))
                 || Files.exists(dataDirectory.resolve(STAGING));
+    }
+
+    static boolean hasOrHadFile(Path dataDirectory) throws IOException {
+        Path voter = VoterFile.directoryIn(dataDirectory);
+        return VoterFile.exists(voter) || Files.exists(voter.resolve(REPLACED + 1));
     }
 
     /** Returns the content of the voter's file; null if there is none, or it is damaged. */
@@ -92,6 +99,7 @@ public final class StoppedVoter implements Closeable {
      * Renames the voter's file to {@code replaced-N}, durably. The node is then a voter that has lost its file (V11).
      */
     public void retire() throws IOException {
+        OldPeersFile.createIfNew(dataDirectory);
         for (long number : VoterFile.numbers(directory)) { // the oldest first, so that it never becomes the newest
             Disk.REAL.rename(
                     directory.resolve(VoterFile.name(number)), directory.resolve(REPLACED + (replacedFiles() + 1)));

@@ -33,7 +33,7 @@ public interface PeerTrust extends Supplier<List<byte[]>> {
     boolean announcesKeys();
 
     /** Takes the fingerprint of this process's key, before the transport listens. Not called with certificates. */
-    void ownKey(String fingerprint);
+    void ownKey(String fingerprint, boolean hasSecret);
 
     /** Returns whether a key is already known to be announced, by any process. */
     boolean knows(String fingerprint);

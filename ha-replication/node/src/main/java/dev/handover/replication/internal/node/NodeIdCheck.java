@@ -73,7 +73,7 @@ public final class NodeIdCheck implements DuplicateCheck {
     @Override
     public CompletableFuture<Boolean> isRunning(Member other) {
         return node.trust()
-                .learn(other)
+                .meetRival(other)
                 .thenCompose(known -> isRunning(other, node.environment().nanoTime(), true));
     }
 

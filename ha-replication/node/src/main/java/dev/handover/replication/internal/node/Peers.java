@@ -517,6 +517,9 @@ public final class Peers implements TransportListener {
         if (said.size() < MAX_REASONS && said.add(reason)) {
             LOG.warn("[{}] no connection with node {}: {}", node.self(), peer, reason);
         }
+        if (peer.equals(node.self())) {
+            admission.showPresence(); // so the other process sees whether it uses this database
+        }
         voters.rejected(peer);
     }
 
@@ -524,7 +527,6 @@ public final class Peers implements TransportListener {
     public void duplicate(NodeId id, String detail) {
         if (admission.isActive() && id.equals(node.self())) {
             // It may use a copy of the database, which is no problem of this cluster. Otherwise, it stops itself.
-            admission.showPresence();
             rejected(id, "another process has this id, and uses this database or a copy of it; see its log");
         } else {
             node.idCheck().seen(id, detail);

@@ -12,6 +12,7 @@ import dev.handover.replication.register.internal.VoterRecord;
 import dev.handover.replication.register.internal.VoterState;
 import dev.handover.replication.storage.internal.LeftLog;
 import dev.handover.replication.storage.internal.OfflineLog;
+import dev.handover.replication.storage.internal.OldPeersFile;
 import dev.handover.replication.storage.internal.SnapshotInfo;
 import dev.handover.replication.storage.internal.StoppedLogs;
 import dev.handover.replication.storage.internal.StoppedVoter;
@@ -170,6 +171,7 @@ final class NodeDirectory implements Closeable {
             try (OfflineLog log = OfflineLog.own(staged)) {
                 log.changeLineage(lineage, epoch);
             }
+            OldPeersFile.createIfNew(directory);
             leave(group, "'ha-admin recover' has restored this group from the archive, which had more");
             StoppedLogs.move(staged, of(group));
             logs.put(group, OfflineLog.own(of(group)));

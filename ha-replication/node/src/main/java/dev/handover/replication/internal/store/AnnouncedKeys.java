@@ -39,7 +39,7 @@ final class AnnouncedKeys {
     private static final String TOOL_RECORD = "tool-keys";
 
     private static final int MAX_TOOLS = 32;
-    private static final NodeId ANY_TOOL = NodeId.of(NodeId.TOOL + ".any");
+    static final NodeId ANY_TOOL = NodeId.of(NodeId.TOOL + ".any");
     private static final int MAX_KNOWN = 4096;
 
     /** Longer than the time between two polls of a database. */

@@ -5,6 +5,7 @@ import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.Member;
 import dev.handover.internal.Environment;
 import dev.handover.io.internal.IoErrors;
+import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.internal.settings.NodeOptions;
 import dev.handover.replication.internal.settings.OtherSite;
 import dev.handover.replication.register.internal.PolledRegisters;
@@ -32,6 +33,9 @@ public final class NodeTrust implements PeerTrust {
     private final OldNodes.Layout layout;
     private final SecretUse secretUse;
     private final boolean hasDisk;
+    /** False with a database, where a second process with this id is only logged. */
+    private final boolean rivalsProveAccess;
+
     private final AnnouncedKeys keys;
     private final OldNodes old;
     /** False with a transport that no other process can reach. */
@@ -44,6 +48,7 @@ public final class NodeTrust implements PeerTrust {
         environment = Environment.of(directory);
         hasDisk = !options.hasStoreLease();
         boolean hasVoters = store instanceof VoterStore;
+        rivalsProveAccess = !hasVoters && !(store instanceof DatabaseStore);
         Set<NodeId> voters =
                 new TreeSet<>(store instanceof VoterStore own ? own.addresses().keySet() : Set.of());
         OtherSite site = options.topology().otherSite();
@@ -117,6 +122,19 @@ public final class NodeTrust implements PeerTrust {
         return isUsed ? old.learn(member) : CompletableFuture.completedFuture(null);
     }
 
+    /**
+     * Prepares a question to another process that is announced with this id. That one reports a duplicate only if this
+     * one can write to the store, so this one announces its key as a tool does. The result never fails.
+     */
+    public CompletableFuture<?> meetRival(Member rival) {
+        String own = fingerprint;
+        return own == null || !rivalsProveAccess
+                ? learn(rival)
+                : learn(rival)
+                        .thenCompose(known -> keys.announceTool(own))
+                        .exceptionally(failure -> false); // the question is answered without it, too
+    }
+
     @Override
     public SecretUse secretUse() {
         return secretUse;
@@ -128,7 +146,7 @@ public final class NodeTrust implements PeerTrust {
     }
 
     @Override
-    public void ownKey(String own) {
+    public void ownKey(String own, boolean hasSecret) {
         fingerprint = own;
     }
 
@@ -139,6 +157,9 @@ public final class NodeTrust implements PeerTrust {
 
     @Override
     public CompletableFuture<Boolean> isAnnounced(NodeId node, String key) {
+        if (node.equals(self) && rivalsProveAccess && !self.equals(keys.ownerOf(key))) {
+            return keys.await(AnnouncedKeys.ANY_TOOL, key);
+        }
         // A second process with this id is not announced while the first one runs, so there is nothing to wait for.
         return announcesKeys() && !node.equals(self) && !layout.otherSite().contains(node)
                 ? keys.await(node, key)

@@ -5,11 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.handover.NodeId;
 import dev.handover.internal.Environment;
 import dev.handover.io.internal.IoErrors;
-import dev.handover.io.internal.PrivateDirectories;
 import dev.handover.io.internal.WholeFile;
 import dev.handover.logging.internal.Loggers;
-import dev.handover.replication.storage.internal.StoredGroups;
-import dev.handover.replication.storage.internal.VoterFile;
+import dev.handover.replication.storage.internal.OldPeersFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +20,7 @@ import org.slf4j.Logger;
  * The voters and the nodes of the other site that may still be of preview 12. No store shows that before they are
  * connected, so a file in the data directory has a line for each. A directory with data but without the file is one of
  * preview 12, and begins with all of them. An empty directory begins with none, so a new cluster never admits a process
- * without the secret. Any thread.
+ * without the secret. The only voter lists itself, for the nodes that do not vote. Any thread.
  */
 final class OldNodeList {
     private static final Logger LOG = Loggers.of(OldNodeList.class);
@@ -33,20 +31,19 @@ final class OldNodeList {
 
     OldNodeList(Path directory) {
         this.directory = directory;
-        file = directory.resolve("_unsecured-peers");
+        file = OldPeersFile.in(directory);
     }
 
     /** Reads or creates the file. Call it before anything else is written to the directory. */
     void open(Set<NodeId> listed) throws IOException {
+        OldPeersFile.createIfNew(directory);
         if (Files.exists(file)) {
             List<String> lines = Files.readAllLines(file, UTF_8);
             listed.stream().filter(node -> lines.contains(node.value())).forEach(nodes::add);
-            return;
-        } else if (VoterFile.exists(VoterFile.directoryIn(directory)) || StoredGroups.haveHistory(directory)) {
+        } else {
             nodes.addAll(listed);
+            write();
         }
-        PrivateDirectories.createIfMissing(directory);
-        write();
     }
 
     /** Deletes the file, because any node may go back to preview 12. */

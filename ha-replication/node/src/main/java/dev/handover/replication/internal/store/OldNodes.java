@@ -67,7 +67,8 @@ final class OldNodes {
     void openList(boolean hasKey) throws IOException {
         Set<NodeId> all = new TreeSet<>();
         if (hasKey) {
-            all.addAll(layout.voters);
+            // No other voter can announce old nodes to the only one, so its own id stands for them.
+            all.addAll(layout.hasVoters && layout.voters.isEmpty() ? Set.of(self) : layout.voters);
             all.addAll(layout.otherSite);
         }
         if (layout.keepsWayBack) {
@@ -80,7 +81,7 @@ final class OldNodes {
         listed.open(all);
         if (!listed.nodes().isEmpty()) {
             LOG.warn(
-                    "[{}] admits processes without the secret, as preview 12 did, until the nodes {} have proved it",
+                    "[{}] admits processes without the secret, as preview 12 did, until the nodes {} and their peers are upgraded",
                     self,
                     listed.nodes());
         }
@@ -95,10 +96,11 @@ final class OldNodes {
     }
 
     private void check() {
-        quietChecks = hasMembers && !layout.keepsWayBack && !acceptsOwnSite() ? quietChecks + 1 : 0;
+        quietChecks = hasMembers && !layout.keepsWayBack && !knowsOldNodes() ? quietChecks + 1 : 0;
         refuses |= quietChecks >= QUIET_CHECKS;
         if (refuses) {
             secrets = List.of();
+            listed.remove(self);
         }
         if (refuses && !layout.usesStoredSecret) {
             close();
@@ -149,8 +151,10 @@ final class OldNodes {
     }
 
     void authenticated(NodeId node) {
-        listed.remove(node);
-        announced.remove(node);
+        if (!node.equals(self)) {
+            listed.remove(node);
+            announced.remove(node);
+        }
     }
 
     /** With voters, an upgraded node is announced only after it has connected, so TLS is always tried first. */
@@ -161,14 +165,14 @@ final class OldNodes {
     boolean accepts(NodeId node) {
         return layout.otherSite.contains(node)
                 ? layout.keepsWayBack || listed.nodes().contains(node)
-                : acceptsOwnSite();
+                : !refuses
+                        && (knowsOldNodes()
+                                || listed.nodes().contains(self)
+                                || layout.hasVoters && layout.keepsWayBack);
     }
 
-    private boolean acceptsOwnSite() {
-        return !refuses
-                && (!announced.isEmpty()
-                        || layout.hasVoters && layout.keepsWayBack
-                        || !Collections.disjoint(listed.nodes(), layout.voters));
+    private boolean knowsOldNodes() {
+        return !announced.isEmpty() || !Collections.disjoint(listed.nodes(), layout.voters);
     }
 
     List<byte[]> secrets() {

@@ -14,12 +14,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The peers that an operator's tool trusts: those with its secret, and the announced nodes. A tool remembers nothing
- * between its runs, so it also asks a node of preview 12, unless that node is announced as a newer one. Any thread.
+ * The peers that an operator's tool trusts: those with its secret, and the announced nodes. With a secret, it asks a
+ * node of preview 12 only if the store announces it as one, because any process could pose as one. Any thread.
  */
 public final class ToolTrust implements PeerTrust {
     private final Map<NodeId, Member> members = new ConcurrentHashMap<>();
     private volatile boolean announcesKeys;
+    private volatile boolean hasSecret;
     private volatile List<byte[]> secrets = List.of();
     private volatile @Nullable String fingerprint;
 
@@ -59,7 +60,8 @@ public final class ToolTrust implements PeerTrust {
     }
 
     @Override
-    public void ownKey(String own) {
+    public void ownKey(String own, boolean hasSecret) {
+        this.hasSecret = hasSecret;
         fingerprint = own;
     }
 
@@ -81,7 +83,7 @@ public final class ToolTrust implements PeerTrust {
 
     @Override
     public boolean acceptsOld(NodeId node) {
-        return !node.isTool() && (isOld(node) || !members.containsKey(node));
+        return !node.isTool() && (isOld(node) || !hasSecret && !members.containsKey(node));
     }
 
     @Override

@@ -3,8 +3,11 @@ package dev.handover.replication.internal.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import dev.handover.GroupId;
 import dev.handover.NodeId;
+import dev.handover.archive.internal.reader.RestoreDirectory;
 import dev.handover.coordination.Member;
+import dev.handover.replication.storage.internal.StoppedVoter;
 import dev.handover.testkit.internal.Simulator;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,8 +40,11 @@ class OldNodesTest {
     }
 
     private OldNodes start(boolean hasVoters, boolean keepsWayBack) throws IOException {
-        OldNodes.Layout layout =
-                new OldNodes.Layout(hasVoters, hasVoters ? Set.of(B) : Set.of(), Set.of(FAR), false, keepsWayBack);
+        return start(
+                new OldNodes.Layout(hasVoters, hasVoters ? Set.of(B) : Set.of(), Set.of(FAR), false, keepsWayBack));
+    }
+
+    private OldNodes start(OldNodes.Layout layout) throws IOException {
         OldNodes nodes = new OldNodes(A, layout, null, directory);
         nodes.openList(true);
         nodes.start(simulator.newProcess("a"), present::contains);
@@ -59,6 +65,7 @@ class OldNodesTest {
 
         assertThat(first.accepts(B) || first.accepts(FAR)).isFalse();
         assertThat(restarted.accepts(B) || restarted.accepts(FAR)).isFalse();
+        assertThat(startOnlyVoter().accepts(B)).isFalse();
     }
 
     @Test
@@ -74,6 +81,52 @@ class OldNodesTest {
         assertThat(nodes.accepts(FAR)).isTrue();
         Await.until("a restart remembers it", () -> !start(true, false).accepts(B));
         assertThat(start(true, false).accepts(FAR)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldAdmitOneAfterARecoveryOnlyIfTheDirectoryWasOfPreview12(boolean wasOld) throws IOException {
+        if (wasOld) {
+            storeData();
+        }
+        try (StoppedVoter voter = StoppedVoter.tryLock(directory, A)) {
+            voter.retire();
+        }
+        storeData();
+
+        assertThat(start(true, false).accepts(B)).isEqualTo(wasOld);
+    }
+
+    @Test
+    void shouldNotAdmitOneAfterARestoreIntoAnEmptyDirectory() throws Exception {
+        try (RestoreDirectory restore = RestoreDirectory.create(directory, GroupId.of("orders"))) {
+            Files.createDirectories(restore.group().resolve("damaged-1"));
+            restore.complete();
+        }
+
+        assertThat(start(true, false).accepts(B)).isFalse();
+    }
+
+    private OldNodes startOnlyVoter() throws IOException {
+        return start(new OldNodes.Layout(true, Set.of(), Set.of(), false, false));
+    }
+
+    @Test
+    void shouldLetOldNodesAnnounceThemselvesToTheOnlyVoterAfterItsUpgrade() throws IOException {
+        storeData();
+        OldNodes first = startOnlyVoter();
+        first.authenticated(A);
+        assertThat(first.accepts(B)).isTrue();
+        first.learn(new Member(B, "h", 1, 2, 1, Map.of(), Map.of()));
+        simulator.sleep(Duration.ofHours(1));
+        first.close();
+        OldNodes restarted = startOnlyVoter();
+        assertThat(restarted.accepts(B)).isTrue();
+
+        simulator.sleep(Duration.ofSeconds(20));
+
+        assertThat(restarted.accepts(B)).isFalse();
+        Await.until("a restart remembers it", () -> !startOnlyVoter().accepts(B));
     }
 
     @Test
