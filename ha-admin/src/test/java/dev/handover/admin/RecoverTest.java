@@ -152,7 +152,7 @@ class RecoverTest extends RecoveryContract {
         try (AdminCluster hosts = started(store, true)) {
             hosts.failsOnEmpty = true;
             hosts.node("a").log(GroupId.of("g")).orElseThrow().submit(new byte[0]);
-            Matcher index = Pattern.compile("--index (\\d+)").matcher(awaitMessage("--index", "a"));
+            Matcher index = Pattern.compile("--index (\\d+)").matcher(awaitMessage("--index", "a", "b", "c"));
             assertThat(index.find()).isTrue();
             awaitBackup();
             Ran skip = Ran.command(
