@@ -12,8 +12,8 @@ public enum Consistency {
     /**
      * Everything that this replica has not applied yet. This needs no message and no leader, and may return old state
      * for an unlimited time. It never waits for the log, so it can also show a command whose outcome is not recorded
-     * yet, and which a later leader with other rules may reject. For a bound, use {@link ReplicatedLog#read(java.time.Duration,
-     * java.util.function.Supplier)}.
+     * yet, and which a later leader with other rules may reject. For a bound, use {@link
+     * ReplicatedLog#read(java.time.Duration, java.util.function.Supplier)}.
      */
     LOCAL
 }

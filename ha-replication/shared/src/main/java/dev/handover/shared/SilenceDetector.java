@@ -7,10 +7,10 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Decides which owners of locks are silent. Only time during which a sign of life could have been written counts. So a
- * member writes probes while a sign is overdue. If one fails or stalls, or the member was paused itself, it counts again
- * from the next one that is written. Every member counts, so that a change of the leader or of the in-sync set loses no
- * time. That is safe because no replica sees a sign before the owner has sent it, which is when the owner's lease
- * begins. Not thread-safe.
+ * member writes probes while a sign is overdue. If one fails or stalls, or the member was paused itself, it counts
+ * again from the next one that is written. Every member counts, so that a change of the leader or of the in-sync set
+ * loses no time. That is safe because no replica sees a sign before the owner has sent it, which is when the owner's
+ * lease begins. Not thread-safe.
  */
 final class SilenceDetector {
     static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(10);

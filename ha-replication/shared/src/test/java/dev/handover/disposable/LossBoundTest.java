@@ -31,7 +31,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** Without write-through, the archive fails while the database answers. What can be lost is bounded (D6), and no loss is silent. */
+/**
+ * Without write-through, the archive fails while the database answers. What can be lost is bounded (D6), and no loss is
+ * silent.
+ */
 @Tag(Tier.SLOW)
 class LossBoundTest {
     private final Pods pods = new Pods();

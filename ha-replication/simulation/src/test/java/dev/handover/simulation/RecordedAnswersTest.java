@@ -254,8 +254,8 @@ class RecordedAnswersTest {
     }
 
     /**
-     * The archive may end with a rejected command whose record is only among the inherited rows. A restart that does not
-     * see those rows applies that command with its own rules. Its thread can continue at once, as this stage does.
+     * The archive may end with a rejected command whose record is only among the inherited rows. A restart that does
+     * not see those rows applies that command with its own rules. Its thread can continue at once, as this stage does.
      */
     @Test
     void shouldShowInheritedEntriesBeforeTheRestartContinues() {

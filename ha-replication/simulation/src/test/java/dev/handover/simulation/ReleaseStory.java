@@ -264,7 +264,9 @@ enum ReleaseStory {
             pods.subList(0, 2).forEach(Pod::hasEverything);
         }
     },
-    /** The leader is so slow that the follower does not wait for the record, and takes a snapshot of its own outcome. */
+    /**
+     * The leader is so slow that the follower does not wait for the record, and takes a snapshot of its own outcome.
+     */
     FOLLOWER_WITH_A_LAXER_SETTING_IS_HEALED_BY_ITS_RESTART {
         @Override
         void play(Bank bank) {

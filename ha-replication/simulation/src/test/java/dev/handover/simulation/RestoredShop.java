@@ -35,7 +35,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** A cluster of one disposable instance at a time, with its database and its archive. Each group is a list of numbers. */
+/**
+ * A cluster of one disposable instance at a time, with its database and its archive. Each group is a list of numbers.
+ */
 final class RestoredShop {
     static final long POISON = -1;
 

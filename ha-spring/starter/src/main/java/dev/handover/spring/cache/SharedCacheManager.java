@@ -32,8 +32,8 @@ import org.springframework.cache.CacheManager;
  * <p>A value that cannot be read or stored is a miss, and is logged at most once a minute for each cache. A put that
  * fails evicts the older value. If the group fails, it throws for a {@code @CachePut}, and if this instance has an
  * older value. So do {@code evict}, {@code clear} and {@code putIfAbsent}. A failed eviction is repeated in the
- * background. A hit needs a read lease, or the leader's confirmation within 100 ms, so an instance that is cut off finds
- * nothing. Null values are cached. Any thread.
+ * background. A hit needs a read lease, or the leader's confirmation within 100 ms, so an instance that is cut off
+ * finds nothing. Null values are cached. Any thread.
  *
  * <p>In one of Spring's transactions that can write, values are stored after the commit, and evictions are repeated
  * then. {@code putIfAbsent} takes effect at once.

@@ -23,7 +23,9 @@ final class Pledges {
     /** The period of a request that ends the pledges to its sender. */
     private static final long RELEASE = 0;
 
-    /** @param assumed whether an earlier process of this replica may have given it, and this one has not met the holder */
+    /**
+     * @param assumed whether an earlier process of this replica may have given it, and this one has not met the holder
+     */
     private record Given(long epoch, long untilNanos, long lengthNanos, boolean assumed) {}
 
     private final LongSupplier now;

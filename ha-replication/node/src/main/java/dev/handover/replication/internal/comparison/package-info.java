@@ -19,15 +19,17 @@
  * <p>The other classes, by subject:
  *
  * <ul>
- *   <li><b>Records:</b> {@code OutcomeRecord} is the format, and {@code RecordsAhead} finds it before its commands are applied.
+ *   <li><b>Records:</b> {@code OutcomeRecord} is the format, and {@code RecordsAhead} finds it before its commands are
+ *       applied.
  *   <li><b>Reports:</b> each replica collects its {@code Results}, with {@code Checkpoints} of an {@code AnswerDigest}
  *       and the state. It sends them with its {@code MachineRelease} in a {@code ComparisonMessage} when the {@code
  *       ExchangeTimer} is due. Its {@code Clearance} keeps what the leader's rulings allow.
  *   <li><b>Rulings:</b> the leader's {@code Judge} keeps the reports in {@code Parties}. Besides the vote, it uses
  *       {@code RejectionCheck}, which can find the first case before the follower does, and {@code KeeperChoice}, which
  *       selects the replicas that archive.
- *   <li><b>Some commands have no records:</b> those of previews 1 to 10, and those of a group that runs without them. {@code UnrecordedCommands} has the one case in
- *       which the leader stops instead of a follower. A first reader can skip it.
+ *   <li><b>Some commands have no records:</b> those of previews 1 to 10, and those of a group that runs without them.
+ *       {@code UnrecordedCommands} has the one case in which the leader stops instead of a follower. A first reader can
+ *       skip it.
  * </ul>
  */
 @NullMarked

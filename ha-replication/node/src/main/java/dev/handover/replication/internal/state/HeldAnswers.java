@@ -7,8 +7,8 @@ import java.util.Deque;
 import java.util.function.Supplier;
 
 /**
- * Holds the answers to commands and reads back until the outcomes that they show are recorded (O1). The limits on callers
- * bound them. On the applier thread.
+ * Holds the answers to commands and reads back until the outcomes that they show are recorded (O1). The limits on
+ * callers bound them. On the applier thread.
  */
 final class HeldAnswers implements ReadRequest.Gate {
     private record Commands(long index, Runnable answer) {}

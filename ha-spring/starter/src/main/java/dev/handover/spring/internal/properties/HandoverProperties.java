@@ -142,7 +142,8 @@ import org.springframework.util.unit.DataSize;
  * @param archive An archive is a continuous copy of the groups in another place. See docs/operations/archive.md.
  * @param zookeeper ZooKeeper as the configuration store. See docs/operations/zookeeper.md.
  * @param transport Connections between the nodes.
- * @param ssl Your own certificates for TLS between the nodes, and on handover.election.fast-take-over. See docs/operations/security.md.
+ * @param ssl Your own certificates for TLS between the nodes, and on handover.election.fast-take-over. See
+ *     docs/operations/security.md.
  * @param election An election without a log, which needs ZooKeeper. See
  *     docs/operations/zookeeper.md#an-election-without-a-log.
  * @param blueGreen Switches between two versions under load. See docs/guides/blue-green.md.
@@ -558,9 +559,10 @@ public record HandoverProperties(
      * Archive.
      *
      * @param store Where the groups are archived: 'file:/mnt/backup', 's3://bucket/prefix', or what an
-     *     ArchiveStoreProvider opens. Use the same on every node. Default: the ArchiveStore bean, or none.
-     *     Disposable instances also keep their newest state in the database.
+     *     ArchiveStoreProvider opens. Use the same on every node. Disposable instances also keep their
+     *     newest state in the database. Default: the ArchiveStore bean, or none.
      * @param besideTable Only true is accepted: disposable instances always keep their table beside the store.
+     *     Default: true.
      * @param keys Keys that encrypt the archive, each as NAME:KEY with 32 bytes in Base64. The first one encrypts, all
      *     of them decrypt. Default: no encryption.
      * @param interval Longest time until a change is uploaded. Default: 1s.
