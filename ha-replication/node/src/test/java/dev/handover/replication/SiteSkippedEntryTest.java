@@ -42,12 +42,20 @@ class SiteSkippedEntryTest {
     /** The state machine of the first site waits for this before it throws, so that the entry can be copied. */
     private volatile CompletableFuture<Void> mayThrow = CompletableFuture.completedFuture(null);
 
+    /** Without records, the second site applies a command that the first one has not decided. */
+    private boolean recordsOutcomes = true;
+
     /** Throws on one command. */
     private final class Fragile extends SnapshotJournal {
         private final boolean waits;
 
         Fragile(boolean waits) {
             this.waits = waits;
+        }
+
+        @Override
+        public boolean recordsOutcomes() {
+            return recordsOutcomes;
         }
 
         @Override
@@ -90,7 +98,28 @@ class SiteSkippedEntryTest {
     }
 
     @Test
+    void shouldSkipAnEntryWhoseRecordTheSecondSiteAwaits() throws Exception {
+        mayThrow = newFuture();
+        sites.running.get("a1").log().submit(bytes("poison"));
+        Await.until(
+                "b1 awaits the record",
+                () -> replica("b1").appliedState().held().awaitedIndex() > 0);
+        mayThrow.complete(null);
+
+        skip("a1", awaitStop("a1"));
+        restart("a1");
+        sites.write("a1", "after");
+
+        assertThat(sites.read("b1")).containsExactly("before", "after");
+        switchToSecond("before", "after");
+    }
+
+    @Test
     void shouldFillASiteAgainThatHadStoppedAtTheEntry() throws Exception {
+        recordsOutcomes = false;
+        restart("b1");
+        restart("a1");
+        Await.until("a1 leads", () -> sites.running.get("a1").log().status().role() == Role.LEADER);
         mayThrow = newFuture();
         sites.running.get("a1").log().submit(bytes("poison"));
         SnapshotPosition poison = awaitStop("b1");

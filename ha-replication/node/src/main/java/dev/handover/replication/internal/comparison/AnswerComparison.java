@@ -110,6 +110,13 @@ public final class AnswerComparison {
                 && (!Objects.equals(node, standing.leader()) || outcomes.ahead().mayAnswerEarly(standing.epoch()));
     }
 
+    /** Called on the event loop, before the applier gets these entries. */
+    public void committed(List<LogEntry> entries) {
+        if (barrierMark != 0) {
+            outcomes.ahead().committed(entries);
+        }
+    }
+
     public Results results() {
         return results;
     }

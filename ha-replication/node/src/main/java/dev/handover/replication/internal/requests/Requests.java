@@ -156,6 +156,7 @@ public final class Requests {
         if (effect instanceof Effect.Apply apply) {
             List<LogEntry> entries = apply.entries();
             replica.extensions().committed(entries);
+            applied.comparison().committed(entries);
             @Nullable Origin @Nullable [] waiting = pendingAnswers.waitingFor(entries);
             waiting = waiting != null ? waiting : commands.sent().waitingFor(entries);
             GroupApplier.Task task = new GroupApplier.Task(applied, entries, waiting, 0);
