@@ -12,7 +12,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -84,12 +87,13 @@ class ConnectedPeerTest {
     private void assertKeepsConnection(Node node) throws IOException {
         try (Stranger peer = new Stranger(node.address()).withGroup(Node.GROUP);
                 ServerSocket port = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
-            port.setSoTimeout((int) Await.LIMIT.toMillis());
+            port.setSoTimeout(1);
+            List<Socket> silent = new ArrayList<>();
             connect(peer, node);
 
             node.transport.connectTo(Map.of(PEER, (InetSocketAddress) port.getLocalSocketAddress()));
             for (int i = 0; i < 2; i++) { // the probe of the address and the dial, in any order
-                try (Socket socket = port.accept();
+                try (Socket socket = nextThatSpeaks(port, silent);
                         Stranger answering = new Stranger(socket).withGroup(Node.GROUP)) {
                     assertThat(answering.read().type()).isEqualTo(Wire.HELLO);
                     greet(answering, node);
@@ -101,6 +105,29 @@ class ConnectedPeerTest {
 
             assertThat(node.send(PEER, new Goodbye(1))).isTrue();
             assertThat(node.calls()).extracting(Node.Call::what).containsExactly("connected");
+            for (Socket idle : silent) {
+                idle.close();
+            }
+        }
+    }
+
+    /** Leaves the node's {@link IdleConnection} in the list. */
+    private static Socket nextThatSpeaks(ServerSocket port, List<Socket> silent) throws IOException {
+        long endNanos = System.nanoTime() + Await.LIMIT.toNanos();
+        while (true) {
+            for (Socket socket : silent) {
+                if (socket.getInputStream().available() > 0) {
+                    silent.remove(socket);
+                    return socket;
+                }
+            }
+            try {
+                silent.add(port.accept());
+            } catch (SocketTimeoutException e) {
+                if (System.nanoTime() - endNanos > 0) {
+                    throw e;
+                }
+            }
         }
     }
 
