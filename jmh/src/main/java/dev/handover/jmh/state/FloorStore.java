@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The least work that a put needs with the messages of disposable instances. A follower forwards it to the leader, the
  * leader appends it on both followers, both acknowledge it, and a follower that waits gets the commit index. There is
- * nothing else: no failures, sessions, leases, archive or limits. Instance 0 leads.
+ * nothing else: no failures, sessions, leases, archive or limits. Instance 0 leads. The <i>durable</i> floor also
+ * waits for a {@link FloorTable}, with one batch under way at a time.
  *
  * <p>One thread reads all sockets, does the work, writes each socket once, and then wakes the callers. A message is its
  * length, a number and any entries. The number is the commit index from the leader, and the last index from a follower.
@@ -62,6 +63,7 @@ final class FloorStore implements Store {
 
     private final int self;
     private final Selector selector;
+    private final @Nullable FloorTable table;
     private final List<Link> links = new ArrayList<>();
     private final Queue<Call> arrived = new ConcurrentLinkedQueue<>();
 
@@ -76,7 +78,7 @@ final class FloorStore implements Store {
     private final List<Call> answered = new ArrayList<>();
     private long appliedIndex;
 
-    FloorStore(Place place) throws InterruptedException {
+    FloorStore(Place place, boolean isDurable) throws InterruptedException {
         self = place.self();
         try {
             selector = Selector.open();
@@ -84,6 +86,7 @@ final class FloorStore implements Store {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        table = isDurable && leads() ? new FloorTable(place.serverPort(), selector::wakeup) : null;
         new Thread(this::serve, "floor").start();
     }
 
@@ -166,7 +169,7 @@ final class FloorStore implements Store {
     }
 
     private void step() throws IOException {
-        long commitIndex = lastIndex();
+        long commitIndex = table == null ? lastIndex() : table.storedIndex();
         for (Link link : links) {
             commitIndex = Math.min(commitIndex, link.received);
         }
@@ -191,7 +194,7 @@ final class FloorStore implements Store {
     }
 
     private void send() throws IOException {
-        List<Entry> batch = leads() && unapplied.size() >= FEW ? List.of() : unsent;
+        List<Entry> batch = leads() && unapplied.size() >= (table == null ? FEW : 1) ? List.of() : unsent;
         long number = leads() ? appliedIndex : lastIndex();
         for (Link link : links) {
             boolean isNews = link.sent < (leads() ? Math.min(number, link.awaitedIndex) : number);
@@ -201,6 +204,12 @@ final class FloorStore implements Store {
         }
         if (!batch.isEmpty()) {
             unapplied.addAll(leads() ? batch : List.of());
+            if (table != null) {
+                ByteBuffer sent = links.get(0).out;
+                byte[] row = new byte[sent.limit()];
+                sent.get(0, row);
+                table.store(lastIndex(), row);
+            }
             unsent.clear();
         }
     }

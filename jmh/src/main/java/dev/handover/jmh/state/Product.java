@@ -42,6 +42,7 @@ enum Product {
             "the floor",
             "a program that sends the messages of a put of disposable instances, and does nothing else. It survives no"
                     + " failure, and shows the limit of this protocol"),
+    DURABLE_FLOOR("durable-floor", "the durable floor", "the floor with one `INSERT` into PostgreSQL for each batch"),
     REDIS_MEMORY(
             "redis-memory",
             "Redis in memory",
@@ -115,14 +116,14 @@ enum Product {
     @Nullable
     Server startServer(int port, Path directory) throws IOException, InterruptedException {
         return switch (this) {
-            case DISPOSABLE, MEMORY, STANDBYS, EARLIER, TABLE -> new PostgresServer(port, directory);
+            case DISPOSABLE, MEMORY, STANDBYS, EARLIER, DURABLE_FLOOR, TABLE -> new PostgresServer(port, directory);
             case REDIS, REDIS_MEMORY -> new RedisServer(port, directory, this == REDIS);
             case DISKS, LEASES, CP, IMAP, FLOOR -> null;
         };
     }
 
     boolean supports(Workload workload) {
-        return this == FLOOR
+        return this == FLOOR || this == DURABLE_FLOOR
                 ? workload == Workload.PUT
                 : workload != Workload.GET_LOCAL || isHandover() || this == IMAP;
     }
@@ -171,7 +172,7 @@ enum Product {
             case DISPOSABLE, MEMORY, STANDBYS, EARLIER ->
                 new HandoverStore(HandoverStore.disposable(place), place, settings);
             case DISKS, LEASES -> new HandoverStore(HandoverStore.voter(place), place, settings);
-            case FLOOR -> new FloorStore(place);
+            case FLOOR, DURABLE_FLOOR -> new FloorStore(place, this == DURABLE_FLOOR);
             case CP -> new CpStore(place);
             case IMAP -> new ImapStore(place);
             case REDIS, REDIS_MEMORY -> new RedisStore(place);

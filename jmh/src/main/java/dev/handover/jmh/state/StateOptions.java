@@ -30,7 +30,7 @@ record StateOptions(
             and the systems take turns. The tables go to standard output, and each slice to standard error.
 
               --systems a,b    of disposable, disks, cp, imap, floor, redis-memory, table (these)
-                               and memory, standbys, leases, redis, and earlier with -Dearlier=JAR
+                               and memory, durable-floor, standbys, leases, redis, and earlier with -Dearlier=JAR
               --work a,b       of put, counter, get, mixed, compute, lock, lock-own       (these)
                                and get-local, compute-own
               --instances n    of each system; disks, leases and cp need three            (3)
@@ -83,7 +83,7 @@ record StateOptions(
         }
         if (options.instances < Place.MEMBERS
                 && (options.kills > 0
-                        || Stream.of(Product.STANDBYS, Product.IMAP, Product.FLOOR)
+                        || Stream.of(Product.STANDBYS, Product.IMAP, Product.FLOOR, Product.DURABLE_FLOOR)
                                 .anyMatch(options.products::contains))) {
             throw new IllegalArgumentException(
                     "--instances " + options.instances
