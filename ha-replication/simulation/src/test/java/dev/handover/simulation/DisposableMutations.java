@@ -112,7 +112,7 @@ final class DisposableMutations {
                     "RowWriter",
                     "batch.entries().size() - 1).index();",
                     "batch.entries().size() - 1).index();"
-                            + " replica.post(new Event.WrittenThrough(batch.epoch(), last));"),
+                            + " replica.post(new Event.WrittenThrough(batch.epoch(), last, false));"),
             NodeMutation.of("l1-long-lease", LoneInstance.class, "Quorum", "through.hasShortLease() ?", "false ?"),
             NodeMutation.of(
                     "l2-mark-before-complete",

@@ -5,14 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
 import dev.handover.archive.ArchiveStore;
+import dev.handover.archive.internal.database.ArchiveTable;
 import dev.handover.archive.internal.database.DatabaseArchiveStore;
+import dev.handover.archive.internal.database.JdbcArchiveTable;
 import dev.handover.replication.database.internal.JdbcConnection;
 import dev.handover.replication.database.internal.JdbcSource;
 import dev.handover.replication.register.internal.InDoubtException;
 import java.io.ByteArrayInputStream;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -95,6 +99,31 @@ abstract class InnoDbFaults extends ServerFaults {
             TestServer.execute(direct, "SET GLOBAL read_only = OFF");
         }
         awaitCount(store);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldInsertWithOneStatementUntilTheServerIsReadOnly(boolean hasOtherDriver) throws Exception {
+        ArchiveTable table = JdbcArchiveTable.source(new JdbcSource(hasOtherDriver ? otherDriver() : direct), false)
+                .openArchive("shop");
+        String selects = "SHOW GLOBAL STATUS WHERE Variable_name = 'Com_select' AND Value = ";
+        try (Connection other = direct.getConnection();
+                Statement statement = other.createStatement()) {
+            table.create();
+            ResultSet before = statement.executeQuery("SHOW GLOBAL STATUS LIKE 'Com_select'");
+            before.next();
+            String unchanged = selects + "'" + before.getString(2) + "'";
+
+            assertThat(table.insert(rows("a"))).isTrue();
+            assertThat(table.insert(rows("b", "c"))).isTrue();
+
+            assertThat(statement.executeQuery(unchanged).next()).as("no query").isTrue();
+            statement.execute("SET GLOBAL read_only = ON");
+            assertThatThrownBy(() -> table.insert(rows("d", "e"))).hasMessageContaining("read-only");
+        } finally {
+            TestServer.execute(direct, "SET GLOBAL read_only = OFF");
+            table.close();
+        }
     }
 
     @Test

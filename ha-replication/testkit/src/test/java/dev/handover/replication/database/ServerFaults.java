@@ -22,6 +22,7 @@ import java.io.ByteArrayInputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -38,6 +39,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -204,6 +206,26 @@ abstract class ServerFaults {
                 .cause()
                 .isInstanceOf(StoreRefusedException.class)
                 .hasMessageContainingAll(parts);
+    }
+
+    /** Returns rows whose content is their name. */
+    static List<ArchiveTable.Part> rows(String... names) {
+        return Stream.of(names)
+                .map(name -> new ArchiveTable.Part(name, 0, 0, name.length(), name.getBytes(StandardCharsets.UTF_8)))
+                .toList();
+    }
+
+    @Test
+    void shouldInsertSeveralRowsAndReportOneThatExists() throws Exception {
+        ArchiveTable table =
+                JdbcArchiveTable.source(new JdbcSource(direct), false).openArchive("shop");
+        opened.add(table::close);
+        table.create();
+
+        assertThat(table.insert(rows("a", "bb", "ccc"))).isTrue();
+        assertThat(table.insert(rows("d", "bb"))).isFalse();
+
+        assertThat(table.selectAll("a", "d", 10)).usingRecursiveComparison().isEqualTo(rows("a", "bb", "ccc"));
     }
 
     @Test

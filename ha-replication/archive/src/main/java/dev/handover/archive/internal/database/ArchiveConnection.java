@@ -1,5 +1,6 @@
 package dev.handover.archive.internal.database;
 
+import dev.handover.archive.internal.database.ArchiveTable.Part;
 import dev.handover.internal.Environment;
 import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.database.internal.ConnectionLife;
@@ -23,6 +24,10 @@ import org.slf4j.Logger;
  * Statements run in order on an {@link ArchiveWorker}, because callers may be interrupted, and an embedded database
  * then closes its file. Any thread.
  *
+ * <p>Rows that are written through take turns with the other statements. If one has to wait, a <i>spare</i> instance
+ * of this class opens a second connection, which only takes such rows. It returns that when it has been idle for 10 s.
+ * Nothing ever waits for the spare connection.
+ *
  * <p>After a failover of the database, the connection may stay silent. So if a statement is overdue, a second worker
  * asks the server about it, and takes over if the server is not running it. The statement is not cancelled.
  */
@@ -42,6 +47,9 @@ final class ArchiveConnection {
     /** Time in which the pools of all nodes have connected again after an outage. */
     private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** The spare connection is returned after this idle time, and requested at most once in it. */
+    private static final long SPARE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private static final long END_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     /** One statement. */
@@ -53,6 +61,10 @@ final class ArchiveConnection {
     record Request<T>(Call<T> call, CompletableFuture<T> result) {}
 
     private final Environment environment;
+    private final WaitingRows rows;
+
+    /** The instance that runs all other statements; this one, unless it is the spare. */
+    private final ArchiveConnection main;
 
     // Guarded by this. Each request has a caller that waits for it.
     private final Deque<Request<?>> requests = new ArrayDeque<>();
@@ -62,6 +74,10 @@ final class ArchiveConnection {
     private boolean hasStoreAnswered;
     private boolean closed;
     private boolean connectsEarly;
+    private boolean tookRows;
+
+    /** When the spare connection was last requested or used. */
+    private long neededNanos;
     /** All workers that may be alive. */
     private final List<ArchiveWorker> workers = new ArrayList<>();
     /** The worker that takes requests. */
@@ -73,18 +89,31 @@ final class ArchiveConnection {
 
     private long overdueNanos = OVERDUE_NANOS;
     private long slowNanos;
-    private long steadyNanos;
+    private volatile long steadyNanos;
     private boolean isCheckPlanned;
 
-    ArchiveConnection(Environment environment, ArchiveTable.Source source, ConnectionLife life, String cluster) {
+    /** @param main null for the main connection itself */
+    ArchiveConnection(
+            Environment environment,
+            ArchiveTable.Source source,
+            ConnectionLife life,
+            String cluster,
+            @Nullable ArchiveConnection main) {
         this.environment = environment;
+        this.main = main == null ? this : main;
+        rows = main == null ? new WaitingRows(environment) : main.rows;
         steadyNanos = environment.nanoTime();
+        neededNanos = steadyNanos - SPARE_NANOS;
         worker = new ArchiveWorker(this, environment, source, life, cluster);
         workers.add(worker);
     }
 
     void start() {
         worker.thread.start();
+    }
+
+    boolean isSpare() {
+        return main != this;
     }
 
     /** Runs a statement. If it fails, the statement may still take effect. */
@@ -127,13 +156,50 @@ final class ArchiveConnection {
         return request;
     }
 
+    /** Inserts a row with those of other groups, on either connection, as {@link #submit} runs a statement. */
+    CompletableFuture<Boolean> write(Part row, ArchiveConnection spare) {
+        CompletableFuture<Boolean> result;
+        synchronized (this) {
+            if (closed) {
+                return CompletableFuture.failedFuture(new IOException("the archive was closed"));
+            }
+            result = rows.add(row);
+        }
+        if (spare.isConnected() && !spare.isBusy()) {
+            spare.worker.thread.wake();
+        } else {
+            if (isBusy()) {
+                spare.request();
+            }
+            worker.thread.wake();
+        }
+        return result;
+    }
+
+    private synchronized void request() {
+        long now = environment.nanoTime();
+        if (now - neededNanos >= SPARE_NANOS) {
+            neededNanos = now;
+            connectsEarly = true;
+            worker.thread.wake();
+        }
+    }
+
+    boolean isConnected() {
+        return worker.isConnected();
+    }
+
+    synchronized boolean isBusy() {
+        return running != null && !running.result.isDone();
+    }
+
     long silentNanos() {
         return worker.silentNanos();
     }
 
     /** Notes that this node has failed to use the database. */
-    synchronized void noteTrouble() {
-        steadyNanos = environment.nanoTime() + RETURN_NANOS;
+    void noteTrouble() {
+        main.steadyNanos = environment.nanoTime() + RETURN_NANOS;
     }
 
     /** D13: returns whether other nodes have had the time to return from an outage that this one has had, too. */
@@ -167,8 +233,11 @@ final class ArchiveConnection {
         worker.thread.wake();
     }
 
-    /** Returns the time until the connection is left to the configuration store; 0 if it is now. */
+    /** Returns the time until the connection is left to others; 0 if it is now. */
     synchronized long untilYieldNanos() {
+        if (isSpare()) {
+            return storeSilentNanos != 0 ? 0 : Math.max(0, neededNanos + SPARE_NANOS - environment.nanoTime());
+        }
         return storeSilentNanos == 0
                 ? Environment.FOREVER
                 : Math.max(0, storeSilentNanos + YIELD_NANOS - environment.nanoTime());
@@ -195,9 +264,18 @@ final class ArchiveConnection {
 
     /** Returns the next request, which the worker in charge must complete; null if there is none. */
     synchronized @Nullable Request<?> begin() {
-        running = requests.poll();
+        boolean takesRows = isSpare() ? isConnected() : !tookRows || requests.isEmpty();
+        running = takesRows ? rows.poll() : null;
+        tookRows = running != null;
+        if (running == null) {
+            running = requests.poll();
+        }
+        if (isSpare() && !takesRows) {
+            main.worker.thread.wake(); // a row may have been left to this one
+        }
         if (running != null) {
             waitingNanos = environment.nanoTime();
+            neededNanos = waitingNanos;
             if (waitingNanos - slowNanos > CALM_NANOS) {
                 overdueNanos = OVERDUE_NANOS;
             }
@@ -257,6 +335,9 @@ final class ArchiveConnection {
         List<ArchiveWorker> all;
         synchronized (this) {
             closed = true;
+            for (Request<?> next = rows.poll(); next != null; next = rows.poll()) {
+                requests.add(next);
+            }
             waiting = List.copyOf(requests);
             requests.clear();
             all = List.copyOf(workers);

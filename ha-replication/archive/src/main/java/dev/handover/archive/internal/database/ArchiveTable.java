@@ -42,7 +42,12 @@ public interface ArchiveTable {
     void create() throws DatabaseException;
 
     /** Inserts a row. Returns false if there is one with this name, or if another statement was in the way. */
-    boolean insert(Part part) throws DatabaseException;
+    default boolean insert(Part part) throws DatabaseException {
+        return insert(List.of(part));
+    }
+
+    /** Inserts rows with one commit. Returns false if it has not inserted one of them; it may have inserted others. */
+    boolean insert(List<Part> parts) throws DatabaseException;
 
     /** Returns a row; null if there is none. */
     @Nullable

@@ -64,6 +64,7 @@ final class ArchiveWorker {
         this.life = life;
         this.cluster = cluster;
         usedNanos = environment.nanoTime();
+        hasSeenTable = owner.isSpare();
         thread = environment.newLoop("handover-database-archive", this::turn);
     }
 
@@ -77,6 +78,10 @@ final class ArchiveWorker {
 
     synchronized boolean isConnecting() {
         return isConnecting;
+    }
+
+    boolean isConnected() {
+        return table != null;
     }
 
     /** Returns the time since this worker has last connected, or completed a statement. */

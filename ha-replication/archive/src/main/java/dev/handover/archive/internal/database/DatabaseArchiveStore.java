@@ -54,6 +54,7 @@ public final class DatabaseArchiveStore implements NewestStateStore, Environment
     private final Environment environment;
     private final String cluster;
     private final ArchiveConnection connection;
+    final ArchiveConnection spare;
     final TableProbe probe;
     /** Objects whose upload has failed, the oldest first. They may be visible although no standby has them. */
     private final Set<String> unconfirmed = new LinkedHashSet<>();
@@ -73,9 +74,16 @@ public final class DatabaseArchiveStore implements NewestStateStore, Environment
         nextExpiryNanos = environment.nanoTime();
         this.cluster = cluster;
         connection = new ArchiveConnection(
-                environment, JdbcArchiveTable.source(source, readsStandbys), new ConnectionLife(dataSource), cluster);
+                environment,
+                JdbcArchiveTable.source(source, readsStandbys),
+                new ConnectionLife(dataSource),
+                cluster,
+                null);
+        spare = new ArchiveConnection(
+                environment, JdbcArchiveTable.spareSource(source), new ConnectionLife(dataSource), cluster, connection);
         probe = new TableProbe(environment, connection);
         connection.start();
+        spare.start();
     }
 
     /**
@@ -86,7 +94,10 @@ public final class DatabaseArchiveStore implements NewestStateStore, Environment
     public static ArchiveSettings settings(DatabaseStore configurations) {
         DatabaseArchiveStore store = new DatabaseArchiveStore(
                 DatabaseRegisters.of(configurations).source(), configurations.cluster(), false);
-        store.reachability = configurations.watchReachability(now -> store.connection.storeAnswers(now.reachable()));
+        store.reachability = configurations.watchReachability(now -> {
+            store.connection.storeAnswers(now.reachable());
+            store.spare.storeAnswers(now.reachable());
+        });
         return ArchiveSettings.of(store);
     }
 
@@ -277,6 +288,7 @@ public final class DatabaseArchiveStore implements NewestStateStore, Environment
             watch.close();
         }
         connection.close();
+        spare.close();
     }
 
     @Override

@@ -11,7 +11,10 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class JdbcArchiveTable implements ArchiveTable {
     private static final Duration STATEMENT_LIMIT = Duration.ofSeconds(10);
     private static final Duration SILENCE_LIMIT = Duration.ofSeconds(15);
+    private static final int INSERTED_PARAMETERS = 6;
 
     @FunctionalInterface
     private interface Reader<T> {
@@ -32,6 +36,9 @@ public final class JdbcArchiveTable implements ArchiveTable {
     private final String table;
 
     private final boolean readsStandbys;
+
+    /** The statements by their numbers of rows. */
+    private final Map<Integer, String> insertions = new HashMap<>();
 
     private JdbcArchiveTable(JdbcConnection connection, String cluster, String table, boolean readsStandbys) {
         this.table = table;
@@ -47,10 +54,25 @@ public final class JdbcArchiveTable implements ArchiveTable {
      * @param readsStandbys whether a read-only server may answer, although it can lack the newest rows
      */
     public static Source source(JdbcSource source, boolean readsStandbys) {
+        return source(source, NAME, readsStandbys);
+    }
+
+    /** Returns the source of a further connection, which leaves a small pool to the application. */
+    static Source spareSource(JdbcSource source) {
+        Source open = source(source, "spare", false);
+        return cluster -> {
+            if (source.hasSmallPool()) {
+                throw new DatabaseException(DatabaseException.Kind.UNAVAILABLE, "the pool can spare no connection");
+            }
+            return open.openArchive(cluster);
+        };
+    }
+
+    private static Source source(JdbcSource source, String purpose, boolean readsStandbys) {
         return source.dataSource() instanceof Source simulated
                 ? simulated
                 : cluster -> new JdbcArchiveTable(
-                        source.borrow(cluster, NAME, STATEMENT_LIMIT, SILENCE_LIMIT),
+                        source.borrow(cluster, purpose, STATEMENT_LIMIT, SILENCE_LIMIT),
                         cluster,
                         source.archiveTable(),
                         readsStandbys);
@@ -76,15 +98,29 @@ public final class JdbcArchiveTable implements ArchiveTable {
     }
 
     @Override
-    public boolean insert(Part part) throws DatabaseException {
-        String values = "?, ?, ?, ?, ?, " + dialect.nowMillis() + ", ?";
-        String sql =
-                "INSERT INTO " + table + " (cluster_name, name, upload, part, object_bytes, written_millis, content) "
-                        + (dialect == Dialect.POSTGRESQL
-                                ? "SELECT " + values + " WHERE " + dialect.writeSettings() + " ON CONFLICT DO NOTHING"
-                                : "VALUES (" + values + ")");
-        return changesUnlessInConflict(
-                sql, cluster, part.name(), part.upload(), part.part(), part.bytes(), part.content());
+    public boolean insert(List<Part> parts) throws DatabaseException {
+        Object[] parameters = new Object[parts.size() * INSERTED_PARAMETERS];
+        int next = 0;
+        for (Part part : parts) {
+            parameters[next++] = cluster;
+            parameters[next++] = part.name();
+            parameters[next++] = part.upload();
+            parameters[next++] = part.part();
+            parameters[next++] = part.bytes();
+            parameters[next++] = part.content();
+        }
+        return changedUnlessInConflict(insertions.computeIfAbsent(parts.size(), this::insertion), parameters)
+                == parts.size();
+    }
+
+    private String insertion(int rows) {
+        String row = "(?, ?, ?, ?, ?, " + dialect.nowMillis() + connection.showsWritable() + ", ?)";
+        String values = "VALUES " + String.join(", ", Collections.nCopies(rows, row));
+        return "INSERT INTO " + table + " (cluster_name, name, upload, part, object_bytes, written_millis, content) "
+                + (dialect == Dialect.POSTGRESQL
+                        ? "SELECT * FROM (" + values + ") added WHERE " + dialect.writeSettings()
+                                + " ON CONFLICT DO NOTHING"
+                        : values);
     }
 
     @Override
@@ -137,7 +173,7 @@ public final class JdbcArchiveTable implements ArchiveTable {
         if (dialect == Dialect.MYSQL) { // it reads the table that it updates only through a derived table
             count = "SELECT found FROM (" + count + ") counted";
         }
-        return changesUnlessInConflict(
+        int renamed = changedUnlessInConflict(
                 "UPDATE " + table + " SET name = ?, object_bytes = ?" + where() + "name = ? AND ? = (" + count + ")",
                 newName,
                 bytes,
@@ -147,6 +183,7 @@ public final class JdbcArchiveTable implements ArchiveTable {
                 cluster,
                 name,
                 name + DatabaseArchiveStore.HIDDEN);
+        return renamed > 0;
     }
 
     @Override
@@ -209,12 +246,12 @@ public final class JdbcArchiveTable implements ArchiveTable {
         }
     }
 
-    private boolean changesUnlessInConflict(String sql, Object... parameters) throws DatabaseException {
+    private int changedUnlessInConflict(String sql, Object... parameters) throws DatabaseException {
         try {
-            return change(sql, parameters) > 0;
+            return change(sql, parameters);
         } catch (DatabaseException e) {
             if (e.kind() == DatabaseException.Kind.CONFLICT) {
-                return false;
+                return 0;
             }
             throw e;
         }

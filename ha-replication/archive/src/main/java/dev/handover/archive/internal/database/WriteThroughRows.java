@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * mark: u8 format 1, u128 lineage, u8 has entries, i64 index, i64 epoch of that entry, i32 CRC32C
  * </pre>
  *
- * Any thread.
+ * Batches can overlap, and begin with the same entry. Their {@code NONCE} then differs. Any thread.
  */
 public final class WriteThroughRows {
     private static final HexFormat HEX = HexFormat.of();
@@ -78,9 +78,17 @@ public final class WriteThroughRows {
 
     // ---- the leader
 
-    /** Returns the time since the table has last answered this node. */
+    /** Returns the time since the table has last answered on a connection that waits for it. */
     public long silentNanos() {
-        return connection.silentNanos();
+        long spareNanos = store.spare.isBusy() ? store.spare.silentNanos() : 0;
+        return store.spare.isBusy() && !connection.isBusy()
+                ? spareNanos
+                : Math.max(spareNanos, connection.silentNanos());
+    }
+
+    /** Returns whether two statements can be under way. */
+    public boolean hasTwoConnections() {
+        return store.spare.isConnected();
     }
 
     /** L7: returns whether this node has just committed to the table. If that is unknown, it begins to find out. */
@@ -108,7 +116,7 @@ public final class WriteThroughRows {
             object = in.readAllBytes();
         }
         String name = before(led.epoch(), writer.firstIndex()) + "." + HEX.toHexDigits(batch.previousEpoch()) + "."
-                + HEX.toHexDigits(led.nonce().getLeastSignificantBits()) + ".";
+                + HEX.toHexDigits(led.nonce().getLeastSignificantBits() + writer.lastIndex()) + ".";
         List<Part> parts = new ArrayList<>();
         for (int from = 0; from < object.length; from += DatabaseArchiveStore.PART_BYTES) {
             int number = parts.size();
@@ -132,6 +140,12 @@ public final class WriteThroughRows {
     }
 
     private CompletableFuture<Boolean> insert(Part part) {
+        return connection
+                .write(part, store.spare)
+                .thenCompose(all -> all ? CompletableFuture.completedFuture(true) : insertAlone(part));
+    }
+
+    private CompletableFuture<Boolean> insertAlone(Part part) {
         return connection.submit(table -> {
             if (!table.insert(part) && !table.confirm(part.name())) { // an earlier attempt may have stored it
                 throw new DatabaseException(

@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,13 @@ final class ApplicationPool {
                 .filter(value -> value != null && !value.equals(List.of()))
                 .map(String::valueOf)
                 .collect(Collectors.joining(" "));
+    }
+
+    /** Returns whether Hikari, Commons DBCP or Tomcat has such a limit. A negative one is none. */
+    boolean allowsFewerThan(int connections) {
+        Object pool = Objects.requireNonNullElse(hikari(), source);
+        return Stream.of("getMaximumPoolSize", "getMaxTotal", "getMaxActive")
+                .anyMatch(getter -> call(pool, getter) instanceof Integer most && most > 0 && most < connections);
     }
 
     /** Returns whether the pool is Hikari, and has connections that are not in use. */

@@ -36,6 +36,9 @@ public final class JdbcConnection implements AutoCloseable {
     private static final String H2_REMOTE_SESSION = "SELECT SESSION_START FROM INFORMATION_SCHEMA.SESSIONS"
             + " WHERE SESSION_ID = SESSION_ID() AND SERVER IS NOT NULL";
 
+    private static final String LOGS_STATEMENTS =
+            "SHOW VARIABLES WHERE Variable_name = 'binlog_format' AND Value = 'STATEMENT'";
+
     @FunctionalInterface
     private interface Step {
         void run() throws SQLException;
@@ -61,6 +64,9 @@ public final class JdbcConnection implements AutoCloseable {
     private boolean mayChange;
     /** When the session with a server of H2 began; empty for other connections, which never reconnect silently. */
     private String h2Session = "";
+
+    /** Whether a change may read a variable. With a binary log of statements, the server would warn of each. */
+    private boolean readsVariables;
 
     private volatile boolean aborted;
     private volatile boolean committing;
@@ -150,6 +156,7 @@ public final class JdbcConnection implements AutoCloseable {
         } else if (dialect.isMySqlFamily()) {
             setVariable("autocommit", "1"); // the driver does not know of a statement that has changed it
             setVariable("sql_select_limit", "18446744073709551615"); // missing rows would look like lost changes
+            readsVariables = text(LOGS_STATEMENTS).isEmpty();
         } else {
             h2Session = text(H2_REMOTE_SESSION);
         }
@@ -238,7 +245,7 @@ public final class JdbcConnection implements AutoCloseable {
 
     /** Runs a query, and returns its first column. Nulls are empty. */
     List<String> texts(String sql, String... parameters) throws SQLException {
-        try (PreparedStatement statement = prepare(sql, statementSeconds)) {
+        try (PreparedStatement statement = prepare(sql)) {
             for (int i = 0; i < parameters.length; i++) {
                 statement.setString(i + 1, parameters[i]);
             }
@@ -279,7 +286,7 @@ public final class JdbcConnection implements AutoCloseable {
 
     /** Prepares a query, for {@link #rows}. */
     public PreparedStatement query(String sql) throws SQLException {
-        return prepare(withRole(own.asQuery(sql)), statementSeconds);
+        return prepare(withRole(own.asQuery(sql)));
     }
 
     /** Runs a statement from {@link #query}, and returns its rows. */
@@ -294,11 +301,37 @@ public final class JdbcConnection implements AutoCloseable {
      */
     public PreparedStatement change(String sql) throws SQLException {
         String settings = "SET STATEMENT max_statement_time = 0, " + lockLimits(LOCK_SECONDS, LOCK_SECONDS) + " FOR ";
-        return prepare(withRole(own.asChange(dialect == Dialect.MARIADB ? settings + sql : sql)), 0);
+        String text = withRole(own.asChange(dialect == Dialect.MARIADB ? settings + sql : sql));
+        return limit(
+                readsVariables
+                        ? connection.prepareStatement(text, Statement.RETURN_GENERATED_KEYS)
+                        : connection.prepareStatement(text),
+                0);
     }
 
-    private PreparedStatement prepare(String sql, int seconds) throws SQLException {
-        PreparedStatement statement = connection.prepareStatement(sql);
+    /**
+     * Returns a term that an {@code INSERT} may add to a number, without changing it. MySQL and MariaDB then return in
+     * place of a generated key whether they were writable, which saves {@link #commit} a query. They become read-only
+     * only between statements.
+     */
+    public String showsWritable() {
+        return readsVariables ? " + 0 * LAST_INSERT_ID(CASE WHEN " + dialect.isReadOnly() + " THEN 0 ELSE 1 END)" : "";
+    }
+
+    private boolean hasShownWritable(PreparedStatement change) throws SQLException {
+        if (!readsVariables) {
+            return false;
+        }
+        try (ResultSet keys = change.getGeneratedKeys()) {
+            return keys.next() && keys.getLong(1) == 1;
+        }
+    }
+
+    private PreparedStatement prepare(String sql) throws SQLException {
+        return limit(connection.prepareStatement(sql), statementSeconds);
+    }
+
+    private PreparedStatement limit(PreparedStatement statement, int seconds) throws SQLException {
         if (dialect != Dialect.H2) { // H2 would keep the limit for the session, and limits lock waits
             statement.setQueryTimeout(seconds);
         }
@@ -323,7 +356,7 @@ public final class JdbcConnection implements AutoCloseable {
         }
         if (dialect == Dialect.POSTGRESQL) {
             PostgresSession.requireReplicated(change);
-        } else if (dialect.isMySqlFamily() && isReadOnly()) {
+        } else if (dialect.isMySqlFamily() && !hasShownWritable(change) && isReadOnly()) {
             // A privileged user can write there. A condition in the change would be false on the replicas.
             aborted = true;
             throw new SQLException(SqlErrors.readOnly().reason());

@@ -64,15 +64,21 @@ public final class JdbcSource {
         return location.schemas().archiveTable();
     }
 
+    /** Returns whether the pool is known to allow fewer than six connections. May block. */
+    public boolean hasSmallPool() {
+        return pool.allowsFewerThan(6);
+    }
+
     /**
-     * Borrows a connection for the statements of one table. Blocks for as long as the data source does.
+     * Borrows a connection. Blocks for as long as the data source does.
      *
+     * @param purpose the same for a connection and those that replace it
      * @param statementLimit after which the server is to end a query, in whole seconds
      * @param silenceLimit after which a connection is given up whose server does not answer at all
      */
-    public JdbcConnection borrow(String cluster, String table, Duration statementLimit, Duration silenceLimit)
+    public JdbcConnection borrow(String cluster, String purpose, Duration statementLimit, Duration silenceLimit)
             throws DatabaseException {
-        OwnStatements own = statements.computeIfAbsent(table, any -> new OwnStatements(environment.randomUuid()));
+        OwnStatements own = statements.computeIfAbsent(purpose, any -> new OwnStatements(environment.randomUuid()));
         try {
             while (true) { // the location asks for only a few connections
                 JdbcConnection connection = JdbcConnection.of(valid(), own, statementLimit, silenceLimit);

@@ -288,8 +288,12 @@ public sealed interface Event {
     /** The archive has this epoch, which the store has lost. The group is frozen, and continues above it (D7). */
     record LostEpoch(UUID lineage, long epoch) implements OfDisposable {}
 
-    /** The database has the entries of an {@link Effect.WriteThrough} of this epoch, which end at this index (L1). */
-    record WrittenThrough(long epoch, long lastIndex) implements OfDisposable {}
+    /**
+     * The database has the entries of an {@link Effect.WriteThrough} of this epoch, which end at this index (L1).
+     *
+     * @param takesTwo whether a batch should not wait for the previous one
+     */
+    record WrittenThrough(long epoch, long lastIndex, boolean takesTwo) implements OfDisposable {}
 
     /**
      * Entries that a leader has written through, for a replica that is about to replace it (L4). They need not be

@@ -193,6 +193,10 @@ final class LeaderRole {
         quorum.writtenThrough(batch);
     }
 
+    boolean writesTwoBatches() {
+        return quorum.writesTwoBatches();
+    }
+
     // ---- commands
 
     LeaderAppends appends() {

@@ -133,6 +133,10 @@ final class Quorum {
         through.send();
     }
 
+    boolean writesTwoBatches() {
+        return through.takesTwo();
+    }
+
     void writtenThrough(Event.WrittenThrough batch) {
         through.stored(batch);
         advance();

@@ -179,6 +179,12 @@ public final class ReplicaStatus {
         return leading != null && leading.appends().lacksRecord();
     }
 
+    /** L1: returns whether this replica leads, and a batch for the database need not wait for the previous one. */
+    public boolean writesTwoBatches() {
+        LeaderRole leading = roles.leading();
+        return leading != null && leading.writesTwoBatches();
+    }
+
     /** Returns whether no further entries are passed to the state machine before it has applied some. */
     public boolean isApplierFull() {
         return state.apply.isFull();

@@ -8,11 +8,15 @@ import java.util.List;
  * disposable leader does this by default (L5), and otherwise while it is the only member. It first has a
  * <i>mark</i> stored, by which a successor can tell that it has found all acknowledged entries.
  *
- * <p>One batch is under way at a time, so all entries that are appended meanwhile share the next one. The comment of
- * the node's package {@code replication.internal.writethrough} lists all parts.
+ * <p>All entries that are appended while a batch is under way share the next one. If the database is far, that begins
+ * at once, and repeats the entries of the first. So the stored batches have no gap, whichever arrives first. The
+ * comment of the node's package {@code replication.internal.writethrough} lists all parts.
  */
 final class WriteThrough {
     private static final long BATCH_BYTES = 192 << 10;
+
+    /** With larger batches, the repetition would cost more than the wait. */
+    private static final long SECOND_BATCH_BYTES = 32 << 10;
 
     private final ReplicaState state;
 
@@ -22,6 +26,8 @@ final class WriteThrough {
     private boolean hasShortLease;
     private long sentIndex;
     private long storedIndex;
+    private int underWay;
+    private boolean takesTwo;
 
     WriteThrough(ReplicaState state) {
         this.state = state;
@@ -40,6 +46,7 @@ final class WriteThrough {
             hasShortLease = WriteThroughIds.hasShortLease(stored); // L4: before the mark, which a successor trusts
             storedIndex = Math.max(state.commitIndex, state.log.forgottenIndex()); // the archive gets the earlier ones
             sentIndex = storedIndex;
+            underWay = 0;
             // L2: the mark is stored before the first batch
             state.effects.add(new Effect.LeadsAlone(
                     stored, acknowledged, state.log.epochAt(acknowledged), state.log.lastIndex()));
@@ -61,18 +68,29 @@ final class WriteThrough {
         return isMarked() && state.durability == Durability.WRITE_THROUGH;
     }
 
-    /** Sends the next batch, unless one is under way. */
+    /** Returns whether a batch need not wait for the previous one. */
+    boolean takesTwo() {
+        return isOn() && takesTwo;
+    }
+
+    /** Sends the next batch, unless it has to wait. */
     void send() {
-        if (isOn() && sentIndex == storedIndex && sentIndex < state.log.lastIndex()) {
-            List<LogEntry> entries = state.log.entries(sentIndex + 1, state.log.lastIndex(), BATCH_BYTES);
-            state.effects.add(new Effect.WriteThrough(epoch, state.log.epochAt(sentIndex), entries));
-            sentIndex += entries.size();
+        if (isOn() && underWay < (takesTwo ? 2 : 1) && sentIndex < state.log.lastIndex()) {
+            long bytes = underWay == 0 ? BATCH_BYTES : SECOND_BATCH_BYTES;
+            List<LogEntry> entries = state.log.entries(storedIndex + 1, state.log.lastIndex(), bytes);
+            if (storedIndex + entries.size() > sentIndex) {
+                state.effects.add(new Effect.WriteThrough(epoch, state.log.epochAt(storedIndex), entries));
+                sentIndex = storedIndex + entries.size();
+                underWay++;
+            }
         }
     }
 
     void stored(Event.WrittenThrough batch) {
-        if (batch.epoch() == epoch && batch.lastIndex() == sentIndex) {
-            storedIndex = sentIndex;
+        if (batch.epoch() == epoch && batch.lastIndex() > storedIndex) {
+            storedIndex = batch.lastIndex();
+            underWay = storedIndex == sentIndex ? 0 : 1;
+            takesTwo = batch.takesTwo();
         }
     }
 

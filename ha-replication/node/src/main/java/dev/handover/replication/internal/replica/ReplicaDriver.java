@@ -674,7 +674,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
         Configuration known = board.standing().configuration();
         boolean syncs =
                 known == null || replica.guarantees().syncs(known.inSync().size());
-        boolean waits = batching.waits(nowNanos(), core.commitIndex(), syncs);
+        boolean waits = batching.waits(nowNanos(), core.commitIndex(), syncs) && !core.writesTwoBatches();
         if (waits && batching.waitsForCallers()) {
             node.loop().touchAt(this, batching.untilNanos());
         }

@@ -40,7 +40,7 @@ public final class Batching {
     /** Without credit, only one of this many batches waits for callers, which shows whether they have changed. */
     private static final int TRIAL_EVERY = 32;
 
-    private final Distance distance = new Distance();
+    private final Distance distance = new Distance(Distance.FAR_NANOS);
     private int waiting;
     private long waitingBytes;
 

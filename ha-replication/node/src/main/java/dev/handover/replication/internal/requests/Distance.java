@@ -2,15 +2,17 @@ package dev.handover.replication.internal.requests;
 
 /**
  * Finds out whether a leader's commits wait for the network or for processors. Only in the first case do further
- * messages make calls faster. The quickest recent commit decides, because it has hardly waited for a processor. Belongs
- * to the event loop.
+ * messages make calls faster. The quickest recent commit decides, because it has hardly waited for a processor. Not
+ * thread-safe.
  */
-final class Distance {
+public final class Distance {
 
     /** Above a commit within one host, and below a round trip between two zones. */
     static final long FAR_NANOS = 400_000;
 
     static final long WINDOW_NANOS = 30_000_000_000L;
+
+    private final long farNanos;
 
     /** The entry whose commit is being timed; 0 if there is none. */
     private long timedIndex;
@@ -23,7 +25,11 @@ final class Distance {
 
     private long leastBefore = Long.MAX_VALUE;
 
-    void appended(long index, long nowNanos) {
+    public Distance(long farNanos) {
+        this.farNanos = farNanos;
+    }
+
+    public void appended(long index, long nowNanos) {
         if (timedIndex == 0 || index < timedIndex) {
             timedIndex = index;
             timedNanos = nowNanos;
@@ -31,7 +37,7 @@ final class Distance {
     }
 
     /** @param syncs whether the commit has also waited for a disk or the database, so that its time says nothing */
-    void committed(long index, long nowNanos, boolean syncs) {
+    public void committed(long index, long nowNanos, boolean syncs) {
         if (syncs) {
             timedIndex = 0;
             least = Long.MAX_VALUE;
@@ -47,7 +53,7 @@ final class Distance {
         }
     }
 
-    boolean isFar() {
-        return least != Long.MAX_VALUE && Math.min(least, leastBefore) >= FAR_NANOS;
+    public boolean isFar() {
+        return least != Long.MAX_VALUE && Math.min(least, leastBefore) >= farNanos;
     }
 }

@@ -8,6 +8,7 @@ import dev.handover.io.internal.IoErrors;
 import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.extensions.ArchiveExtension;
 import dev.handover.replication.internal.replica.Replica;
+import dev.handover.replication.internal.requests.Distance;
 import dev.handover.replication.internal.values.Standing;
 import dev.handover.replication.protocol.internal.Effect;
 import dev.handover.replication.protocol.internal.Event;
@@ -28,25 +29,50 @@ import org.slf4j.Logger;
  */
 public final class RowWriter {
     private static final Logger LOG = Loggers.of(RowWriter.class);
+    private static final int MODE = Integer.getInteger("mode", 1);
+    /** Both connections may be broken, and a new one may work at once. */
+    private static final int QUICK_RETRIES = 2;
+
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     /** L7: with this, another member serves before commands are refused, at half of their default time-out. */
     private static final long CANNOT_STORE_NANOS = TimeUnit.MILLISECONDS.toNanos(1250);
 
-    /** @param lastIndex of its entries; 0 for the mark */
-    private record Write(WriteThroughRows.Change change, long lastIndex, long sinceNanos) {}
+    /** Above the quickest commit of a database on the same host, and below that of one in another zone. */
+    private static final long FAR_NANOS = Long.getLong("far", 800_000);
+
+    private static final class Write {
+        final WriteThroughRows.Change change;
+
+        /** Of its entries; 0 for the mark. */
+        final long lastIndex;
+
+        final long sinceNanos;
+        boolean isRunning;
+
+        Write(WriteThroughRows.Change change, long lastIndex, long sinceNanos) {
+            this.change = change;
+            this.lastIndex = lastIndex;
+            this.sinceNanos = sinceNanos;
+        }
+    }
 
     /** What belongs to one epoch. */
     private static final class Rows {
         final Effect.LeadsAlone begun;
         /** The mark comes first, because a successor reads the entries only if it finds the mark. */
         final Deque<Write> writes = new ArrayDeque<>();
-        /** Ends of batches that are stored and not deleted, one for each check. */
-        final Deque<Long> ends = new ArrayDeque<>();
+
+        long sentIndex;
 
         /** -1 until the mark is stored. */
         long storedIndex = -1;
 
         long deletedIndex = -1;
+
+        /** The batches that begin up to the first index are deleted when the archive has reached the second. */
+        long deletableIndex = -1;
+
+        long neededIndex;
 
         Rows(Effect.LeadsAlone begun) {
             this.begun = begun;
@@ -68,11 +94,13 @@ public final class RowWriter {
 
     // Guarded by this.
     private @Nullable Rows rows;
-    private boolean isWriting;
+    private int running;
+    private final Distance distance = new Distance(FAR_NANOS);
     /** L7: a write has failed or hung, and no commit has succeeded since. */
     private boolean isUnproven;
 
     private boolean isDeleting;
+    private int failures;
     private long retryNanos;
     private String problem = "";
 
@@ -92,9 +120,14 @@ public final class RowWriter {
             // L2: the mark precedes the first batch
             next.writes.add(new Write(table.mark(alone.configuration(), mark), 0, replica.nowNanos()));
             rows = next;
+            retryNanos = replica.nowNanos();
         } else if (effect instanceof Effect.WriteThrough batch) {
             Rows present = Objects.requireNonNull(rows, "rows");
             long last = batch.entries().get(batch.entries().size() - 1).index();
+            present.sentIndex = last;
+            if (batch.entries().get(0).index() <= present.deletableIndex) {
+                present.neededIndex = last; // L2: a batch goes only when the archive has all of it
+            }
             try {
                 present.writes.add(
                         new Write(table.entries(present.begun.configuration(), batch), last, replica.nowNanos()));
@@ -112,30 +145,60 @@ public final class RowWriter {
 
     private void write() {
         Rows present = rows;
-        Write next = present == null ? null : present.writes.peekFirst();
-        if (present != null && next != null && !isWriting) {
-            isWriting = true;
-            next.change.get().whenComplete((done, failure) -> written(present, next, failure));
+        for (Write next = nextWrite(); present != null && next != null; next = nextWrite()) {
+            Write begun = next;
+            begun.isRunning = true;
+            running++;
+            distance.appended(begun.lastIndex, environment.nanoTime());
+            begun.change.get().whenComplete((done, failure) -> {
+                written(present, begun, failure);
+                if (Thread.holdsLock(this) || MODE == 1) {
+                    replica.node().loop().stepSoon();
+                } else if (MODE == 2) {
+                    replica.node().loop().help();
+                } else {
+                    replica.node().loop().wakeForTasks();
+                }
+            });
         }
     }
 
+    /** Returns the write that may begin. A second one may while the mark is stored, and nothing fails. */
+    private @Nullable Write nextWrite() {
+        Rows present = rows;
+        if (present == null || (failures > QUICK_RETRIES && environment.nanoTime() - retryNanos < 0)) {
+            return null;
+        }
+        boolean mayOverlap = running == 1 && present.storedIndex >= 0 && failures == 0;
+        for (Write write : present.writes) {
+            if (!write.isRunning && (running == 0 || mayOverlap)) {
+                return write;
+            }
+        }
+        return null;
+    }
+
     private synchronized void written(Rows of, Write write, @Nullable Throwable failure) {
-        isWriting = false;
+        write.isRunning = false;
+        running--;
         if (failure != null) {
-            boolean isFirst = problem.isEmpty(); // the next connection may work at once
+            failures++;
             problem = IoErrors.reason(failure);
             retryNanos = environment.nanoTime() + RETRY_NANOS;
             LOG.debug("{} has not written through to the database, and tries again", replica.label(), failure);
-            if (!isFirst) {
-                return;
-            }
         } else {
+            failures = 0;
             problem = "";
             isUnproven = false;
-            of.writes.remove(write);
-            of.storedIndex = write.lastIndex == 0 ? of.begun.index() : write.lastIndex;
-            if (write.lastIndex > 0) {
-                replica.post(new Event.WrittenThrough(of.epoch(), write.lastIndex)); // L1: they may be committed
+            of.writes.removeIf(covered -> covered.lastIndex <= write.lastIndex);
+            if (write.lastIndex == 0) {
+                of.storedIndex = of.begun.index();
+            } else {
+                of.storedIndex = Math.max(of.storedIndex, write.lastIndex);
+                distance.committed(write.lastIndex, environment.nanoTime(), false);
+                boolean takesTwo = distance.isFar() && table.hasTwoConnections();
+                // L1: they may be committed
+                replica.postQuietly(new Event.WrittenThrough(of.epoch(), write.lastIndex, takesTwo));
             }
         }
         write();
@@ -149,7 +212,7 @@ public final class RowWriter {
         }
         if (isOver(present)) {
             present.writes.clear();
-        } else if (problem.isEmpty() || environment.nanoTime() - retryNanos >= 0) {
+        } else {
             write();
         }
         deleteArchived(present);
@@ -166,16 +229,13 @@ public final class RowWriter {
         if (stored < (hasState ? present.begun.lastIndex() : 0) || stored == present.deletedIndex || isDeleting) {
             return;
         }
-        if (present.ends.isEmpty() || present.ends.getLast() < stored) {
-            present.ends.add(stored);
-        }
         long archived = hasState ? restorableTo(present) : stored;
-        long end = -1;
-        while (!present.ends.isEmpty() && present.ends.getFirst() <= archived) { // L2: only what the archive has
-            end = present.ends.removeFirst();
+        if (present.deletableIndex <= present.deletedIndex) {
+            present.deletableIndex = stored;
+            present.neededIndex = Math.max(stored, present.sentIndex);
         }
-        if (end >= 0) {
-            long toIndex = end;
+        long toIndex = present.deletableIndex;
+        if (toIndex > present.deletedIndex && present.neededIndex <= archived) { // L2: only what the archive has
             isDeleting = true;
             table.delete(present.epoch(), present.deletedIndex + 1, toIndex)
                     .whenComplete((done, failure) -> deleted(present, toIndex, failure));

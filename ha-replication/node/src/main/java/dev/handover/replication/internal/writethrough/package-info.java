@@ -10,8 +10,8 @@
  *   <li><b>Who writes through.</b> {@code settings.Guarantees} decides it for each group: by default every leader of a
  *       group with state, and otherwise one that is the only member. {@code WriteThroughIds} (module {@code log}) shows
  *       that in each configuration, with the lease. A leader becomes the only member when all others are stopping.
- *   <li><b>A write.</b> In the core, {@code protocol.WriteThrough} asks for a mark in each epoch and for one batch at a
- *       time, and {@code Quorum} commits no further than what is stored. {@code RowWriter} executes these effects.
+ *   <li><b>A write.</b> In the core, {@code protocol.WriteThrough} asks for a mark in each epoch and for each
+ *       batch, and {@code Quorum} commits no further than what is stored. {@code RowWriter} executes these effects.
  *       {@code WriteThroughRows} (module {@code archive}) has the format of the rows.
  *   <li><b>Cleaning up.</b> The archive gets the committed entries as usual. {@code RowWriter} then deletes their rows.
  *   <li><b>The lease.</b> {@code disposable.StoreLeaseRenewal} renews it often enough.

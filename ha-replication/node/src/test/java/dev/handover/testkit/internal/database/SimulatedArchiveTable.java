@@ -55,10 +55,17 @@ final class SimulatedArchiveTable implements ArchiveTable {
     }
 
     @Override
-    public boolean insert(Part part) throws DatabaseException {
-        session.transfer(part.content().length);
-        database.archivedBytes += part.content().length;
-        return execute(rows -> rows.putIfAbsent(part.name(), rowOf(part)) == null);
+    public boolean insert(List<Part> parts) throws DatabaseException {
+        int bytes = parts.stream().mapToInt(part -> part.content().length).sum();
+        session.transfer(bytes);
+        database.archivedBytes += bytes;
+        return execute(rows -> {
+            boolean hasAll = true;
+            for (Part part : parts) {
+                hasAll &= rows.putIfAbsent(part.name(), rowOf(part)) == null;
+            }
+            return hasAll;
+        });
     }
 
     @Override

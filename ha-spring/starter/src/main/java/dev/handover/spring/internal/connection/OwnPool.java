@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 final class OwnPool {
     private static final Logger LOG = Loggers.of(OwnPool.class);
 
-    /** One for the configuration store, one for the archive, and successors for both if they hang. */
-    private static final int CONNECTIONS = 4;
+    /** One for the configuration store, two for the archive, and a successor for each if it hangs. */
+    private static final int CONNECTIONS = 6;
 
     private static final long CLOSE_MILLIS = 2_000;
 
