@@ -418,6 +418,7 @@ final class Hub {
             return "this is node " + self + ", not " + greeting.addressee() + ": it has dialled itself, because "
                     + greeting.addressee()
                     + " announces an address that leads to this host, such as localhost. Have that node listen on, or advertise, an address by which other hosts reach it."
+                    + " If that node has ended and this one has its address, nothing is wrong."
                     + " If there is no such node, correct its name in the voters setting";
         }
         if (!greeting.addressee().equals(self)) {

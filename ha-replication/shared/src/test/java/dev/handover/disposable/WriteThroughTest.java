@@ -5,6 +5,7 @@ import static dev.handover.disposable.Pods.STATE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.OutcomeUnknownException;
 import dev.handover.OverloadedException;
 import dev.handover.Role;
 import dev.handover.archive.internal.database.ArchiveTable;
@@ -129,6 +130,22 @@ class WriteThroughTest {
                 .isInstanceOf(OverloadedException.class)
                 .hasMessageContainingAll("must be stored", ArchiveTable.NAME);
         assertThat(two).allMatch(pod -> pod.get("k").equals("stored"));
+    }
+
+    @Test
+    void shouldNameTheDatabaseInAFollowersErrors() {
+        pods.settings = builder -> {};
+        Pod follower = pods.start(2).get(1);
+        pods.pass(3);
+        follower.put("k", "stored");
+        pods.database.stop();
+
+        for (Class<?> type : List.of(OutcomeUnknownException.class, OverloadedException.class)) {
+            assertThatThrownBy(() -> follower.put("k", "v"))
+                    .cause()
+                    .isInstanceOf(type)
+                    .hasMessageContainingAll("The database does not answer", "Writes continue when");
+        }
     }
 
     @Test

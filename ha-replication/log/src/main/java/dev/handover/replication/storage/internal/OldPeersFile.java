@@ -11,7 +11,7 @@ public final class OldPeersFile {
     private OldPeersFile() {}
 
     public static Path in(Path dataDirectory) {
-        return dataDirectory.resolve("_unsecured-peers");
+        return dataDirectory.resolve("_old-peers");
     }
 
     /** Creates an empty file if the directory has no data yet. Call it before data is written there. */

@@ -18,6 +18,7 @@ import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.releases.CheckHost;
 import dev.handover.replication.internal.releases.CommandChecks;
 import dev.handover.replication.internal.settings.NodeOptions;
+import dev.handover.replication.internal.values.StoreProblem;
 import dev.handover.replication.protocol.internal.Effect.Rejection;
 import dev.handover.replication.protocol.internal.LogEntry;
 import dev.handover.replication.protocol.internal.Message;
@@ -675,9 +676,15 @@ public final class Commands {
     }
 
     private OutcomeUnknownException unknown(String when) {
-        return new OutcomeUnknownException(
-                replica.label() + " the command was sent to a leader, which has not answered " + when
-                        + "; it may have been applied, or may still be (" + replica.situation() + ")");
+        return new OutcomeUnknownException(replica.label()
+                + " the command was sent to a leader, which has not answered " + when
+                + "; it may have been applied, or may still be" + databaseProblem() + " (" + replica.situation() + ")");
+    }
+
+    /** Returns a further sentence if this disposable node cannot use the database; empty otherwise. */
+    private String databaseProblem() {
+        StoreProblem problem = options.hasStoreLease() ? replica.storeProblem() : null;
+        return problem == null ? "" : ". The database " + problem.cause() + ". Writes continue when " + problem.until();
     }
 
     private HandoverException exceptionFor(Rejection reason) {
@@ -693,6 +700,10 @@ public final class Commands {
         String backlog = reason == Rejection.OVERLOADED ? replica.extensions().backlog() : "";
         if (!backlog.isEmpty()) {
             return new OverloadedException(replica.label() + " the command was not applied: " + backlog);
+        }
+        String database = reason == Rejection.OVERLOADED ? databaseProblem() : "";
+        if (!database.isEmpty()) {
+            return new OverloadedException(replica.label() + " the command was not applied" + database);
         }
         return reason == Rejection.TOO_FEW_IN_SYNC
                 ? new RedundancyException(replica.label()

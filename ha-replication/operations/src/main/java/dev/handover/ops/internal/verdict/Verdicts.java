@@ -79,7 +79,8 @@ public final class Verdicts {
         return blind(
                 any.title(),
                 any.detail(),
-                "Start the database, or restore the network to it. " + any.remedy(),
+                "Start the database, or restore the network to it. If it runs, check this user's rights. "
+                        + any.remedy(),
                 "Disposable instances have their own recovery in docs/operations/runbook.md. With data directories: "
                         + any.purpose(),
                 recover);
@@ -100,7 +101,7 @@ public final class Verdicts {
         return blind(
                 "No node answers",
                 detail,
-                "Start the nodes. If they run, check the addresses and the network; the error message has the reason.",
+                "Start the nodes. If they run, check the addresses, the network and the secret; the error message has the reason.",
                 "Only if they refuse to start, or their data is lost for good, " + Words.RUN_RECOVER,
                 recover);
     }
