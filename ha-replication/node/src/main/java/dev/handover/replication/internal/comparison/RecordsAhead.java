@@ -53,6 +53,9 @@ public final class RecordsAhead {
                         ? leaderMark
                         : records.getLast().release().mark(); // a snapshot may lack it
                 decidedIndex = Math.max(decidedIndex, entry.sequence());
+                if (!hasFinalAnswers(leaderMark)) {
+                    finalAnswersEpoch.set(0);
+                }
             }
             readIndex++;
             if (entry.kind() == LogEntry.Kind.BARRIER || (leaderMark & RECORDS_FIRST) == 0) {
