@@ -9,7 +9,7 @@ final class Contenders {
             new HandoverContender(HandoverContender.TLS),
             new HandoverContender(HandoverContender.ARCHIVE),
             new HandoverContender(HandoverContender.ZOOKEEPER),
-            new HandoverContender(HandoverContender.BUILDS),
+            new HandoverContender(HandoverContender.UNRECORDED),
             new HandoverContender(HandoverContender.EARLIER),
             new AeronContender(),
             new JRaftContender(),

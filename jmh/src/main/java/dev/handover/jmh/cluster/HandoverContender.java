@@ -24,15 +24,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * This project: with voters and the defaults, with mutual TLS, with an archive on the same disk, with ZooKeeper, during
- * a rolling upgrade, or in an earlier release.
+ * This project: with voters and the defaults, with certificates, with an archive on the same disk, with ZooKeeper,
+ * without records of outcomes, or in an earlier release.
  */
 final class HandoverContender implements Contender {
     static final String NAME = "handover";
     static final String TLS = "handover-tls";
     static final String ARCHIVE = "handover-archive";
     static final String ZOOKEEPER = "handover-zookeeper";
-    static final String BUILDS = "handover-builds";
+    static final String UNRECORDED = "handover-unrecorded";
     static final String EARLIER = "handover-earlier";
     private static final Duration WAIT = Duration.ofSeconds(60);
 
@@ -65,10 +65,10 @@ final class HandoverContender implements Contender {
     @Override
     public String title() {
         return switch (name) {
-            case TLS -> "Handover with TLS";
+            case TLS -> "Handover with certificates";
             case ARCHIVE -> "Handover with an archive";
             case ZOOKEEPER -> "Handover with ZooKeeper";
-            case BUILDS -> "Handover with two builds";
+            case UNRECORDED -> "Handover without records";
             case EARLIER -> "Handover, earlier";
             default -> "Handover";
         };
@@ -160,12 +160,14 @@ final class HandoverContender implements Contender {
         if (archive) {
             builder.archive(ArchiveStores.open("file:" + archive(layout)));
         }
-        if (name.equals(BUILDS)) {
-            builder.attribute("version", String.valueOf(self % 2));
-        }
         HaNode node = builder.start();
         ReplicatedLog log =
                 node.join(GroupId.of("bench-" + layout.directory().getFileName()), new InPlaceStateMachine() {
+                    @Override
+                    public boolean recordsOutcomes() {
+                        return !name.equals(UNRECORDED);
+                    }
+
                     @Override
                     public byte[] apply(long index, long epoch, long timestampMillis, ByteBuffer command) {
                         long applied = ledger.apply(command.getLong());

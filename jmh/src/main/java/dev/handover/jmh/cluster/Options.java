@@ -36,7 +36,7 @@ record Options(
 
               --systems a,b    of handover, aeron, sofajraft, jgroups-raft, ratis             (these)
                                and handover-tls, handover-archive, handover-zookeeper, latch,
-                               handover-builds, handover-earlier (java -Dearlier=JAR -jar ...)
+                               handover-unrecorded, handover-earlier (java -Dearlier=JAR -jar ...)
               --replicas n,m   each system runs once with each number; peers need 3 or more   (3)
               --windows n,m    calls in flight                                                (1,64,1024)
               --sizes n,m      bytes of a command                                             (256)

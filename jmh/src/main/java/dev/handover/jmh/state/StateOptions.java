@@ -32,7 +32,7 @@ record StateOptions(
               --systems a,b    of disposable, disks, cp, imap, floor, redis-memory, table (these)
                                and memory, durable-floor, standbys, leases, redis, and earlier with -Dearlier=JAR
               --work a,b       of put, counter, get, mixed, compute, lock, lock-own       (these)
-                               and get-local, compute-own
+                               and get-local, compute-own, put-large
               --instances n    of each system; disks, leases and cp need three            (3)
               --threads n,m    in each instance                                           (1,16)
               --first n        seconds that are measured right after the start            (10)

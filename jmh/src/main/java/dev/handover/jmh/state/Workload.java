@@ -2,6 +2,7 @@ package dev.handover.jmh.state;
 
 import dev.handover.jmh.turns.Tally;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
@@ -17,6 +18,7 @@ enum Workload {
     COMPUTE("compute", "compute on one key"),
     LOCK("lock", "contended lock"),
     GET_LOCAL("get-local", "get from the own copy"),
+    PUT_LARGE("put-large", "put of 1 MB"),
     COMPUTE_OWN("compute-own", "compute on a key for each thread"),
     LOCK_OWN("lock-own", "a lock for each thread");
 
@@ -56,6 +58,10 @@ enum Workload {
         String ownLock = "lock" + thread;
         return switch (this) {
             case PUT -> () -> store.put(anyKey(), VALUE);
+            case PUT_LARGE -> {
+                String large = largeValue();
+                yield () -> store.put("large" + thread, large);
+            }
             case COUNTER -> () -> store.add(1);
             case GET -> () -> check(store.get(anyKey()));
             case MIXED ->
@@ -76,6 +82,13 @@ enum Workload {
 
     static String anyKey() {
         return KEYS.get(ThreadLocalRandom.current().nextInt(KEYS.size()));
+    }
+
+    /** Random, so that no system gains much from compression. */
+    private static String largeValue() {
+        byte[] bytes = new byte[750_000];
+        ThreadLocalRandom.current().nextBytes(bytes);
+        return Base64.getEncoder().encodeToString(bytes);
     }
 
     private static void check(@Nullable String value) {
