@@ -17,8 +17,8 @@ import org.springframework.beans.factory.annotation.Qualifier;
  * DataSource coordination() { ... }
  * }</pre>
  *
- * <p>The node keeps two connections. If the bean is a plain {@code HikariDataSource}, they come from a small pool with
- * the same settings. Otherwise they come from the bean, and a Hikari pool behind it is enlarged by two. The node stops
+ * <p>The node keeps up to three connections. If the bean is a plain {@code HikariDataSource}, they come from a small
+ * pool with the same settings. Otherwise they come from the bean, and a Hikari pool behind it is enlarged by two. The node stops
  * before the pool closes.
  */
 @Documented

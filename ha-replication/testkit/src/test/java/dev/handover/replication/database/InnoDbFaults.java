@@ -114,12 +114,12 @@ abstract class InnoDbFaults extends ServerFaults {
             before.next();
             String unchanged = selects + "'" + before.getString(2) + "'";
 
-            assertThat(table.insert(rows("a"))).isTrue();
-            assertThat(table.insert(rows("b", "c"))).isTrue();
+            table.store(rows("a"));
+            table.store(rows("b", "c"));
 
             assertThat(statement.executeQuery(unchanged).next()).as("no query").isTrue();
             statement.execute("SET GLOBAL read_only = ON");
-            assertThatThrownBy(() -> table.insert(rows("d", "e"))).hasMessageContaining("read-only");
+            assertThatThrownBy(() -> table.store(rows("c", "d"))).hasMessageContaining("read-only");
         } finally {
             TestServer.execute(direct, "SET GLOBAL read_only = OFF");
             table.close();

@@ -216,14 +216,24 @@ abstract class ServerFaults {
     }
 
     @Test
-    void shouldInsertSeveralRowsAndReportOneThatExists() throws Exception {
+    void shouldKeepAThirdConnectionOnlyFromASourceThatShowsRoom() {
+        assertThat(new JdbcSource(direct).hasRoom()).isTrue();
+        assertThat(new JdbcSource(pool(6)).hasRoom()).isTrue();
+        assertThat(new JdbcSource(pool(5)).hasRoom()).isFalse();
+        assertThat(new JdbcSource(traced(direct)).hasRoom())
+                .as("it may hide a pool")
+                .isFalse();
+    }
+
+    @Test
+    void shouldStoreSeveralRowsAlsoIfOneExists() throws Exception {
         ArchiveTable table =
                 JdbcArchiveTable.source(new JdbcSource(direct), false).openArchive("shop");
         opened.add(table::close);
         table.create();
 
-        assertThat(table.insert(rows("a", "bb", "ccc"))).isTrue();
-        assertThat(table.insert(rows("d", "bb"))).isFalse();
+        table.store(rows("a", "bb"));
+        table.store(rows("bb", "ccc"));
 
         assertThat(table.selectAll("a", "d", 10)).usingRecursiveComparison().isEqualTo(rows("a", "bb", "ccc"));
     }

@@ -24,9 +24,8 @@ import org.slf4j.Logger;
  * Statements run in order on an {@link ArchiveWorker}, because callers may be interrupted, and an embedded database
  * then closes its file. Any thread.
  *
- * <p>Rows that are written through take turns with the other statements. If one has to wait, a <i>spare</i> instance
- * of this class opens a second connection, which only takes such rows. It returns that when it has been idle for 10 s.
- * Nothing ever waits for the spare connection.
+ * <p>Rows that are written through take turns with the other statements. If one meets a statement in progress, a
+ * <i>spare</i> instance of this class opens a second connection. That takes only such rows, and only while it is open.
  *
  * <p>After a failover of the database, the connection may stay silent. So if a statement is overdue, a second worker
  * asks the server about it, and takes over if the server is not running it. The statement is not cancelled.
@@ -47,7 +46,7 @@ final class ArchiveConnection {
     /** Time in which the pools of all nodes have connected again after an outage. */
     private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** The spare connection is returned after this idle time, and requested at most once in it. */
+    /** The spare connection is returned when it was not needed for this time, and requested at most once in it. */
     private static final long SPARE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long END_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
@@ -76,8 +75,10 @@ final class ArchiveConnection {
     private boolean connectsEarly;
     private boolean tookRows;
 
-    /** When the spare connection was last requested or used. */
+    /** When a row has last met another statement, and when the spare connection was last requested for that. */
     private long neededNanos;
+
+    private long requestedNanos;
     /** All workers that may be alive. */
     private final List<ArchiveWorker> workers = new ArrayList<>();
     /** The worker that takes requests. */
@@ -104,6 +105,7 @@ final class ArchiveConnection {
         rows = main == null ? new WaitingRows(environment) : main.rows;
         steadyNanos = environment.nanoTime();
         neededNanos = steadyNanos - SPARE_NANOS;
+        requestedNanos = neededNanos;
         worker = new ArchiveWorker(this, environment, source, life, cluster);
         workers.add(worker);
     }
@@ -165,24 +167,26 @@ final class ArchiveConnection {
             }
             result = rows.add(row);
         }
-        if (spare.isConnected() && !spare.isBusy()) {
-            spare.worker.thread.wake();
-        } else {
-            if (isBusy()) {
-                spare.request();
-            }
-            worker.thread.wake();
+        boolean isSpareFree = spare.isConnected() && !spare.isBusy();
+        if (isBusy() || spare.isBusy()) {
+            spare.request();
         }
+        (isSpareFree ? spare : this).worker.thread.wake();
         return result;
     }
 
     private synchronized void request() {
-        long now = environment.nanoTime();
-        if (now - neededNanos >= SPARE_NANOS) {
-            neededNanos = now;
+        neededNanos = environment.nanoTime();
+        if (!isConnected() && neededNanos - requestedNanos >= SPARE_NANOS) {
+            requestedNanos = neededNanos;
             connectsEarly = true;
             worker.thread.wake();
         }
+    }
+
+    /** Called when a worker has given up its connection, because a row may have been left to it. */
+    void disconnected() {
+        main.worker.thread.wake();
     }
 
     boolean isConnected() {
@@ -236,7 +240,8 @@ final class ArchiveConnection {
     /** Returns the time until the connection is left to others; 0 if it is now. */
     synchronized long untilYieldNanos() {
         if (isSpare()) {
-            return storeSilentNanos != 0 ? 0 : Math.max(0, neededNanos + SPARE_NANOS - environment.nanoTime());
+            long untilIdle = isBusy() ? SPARE_NANOS : neededNanos + SPARE_NANOS - environment.nanoTime();
+            return storeSilentNanos != 0 ? 0 : Math.max(0, untilIdle);
         }
         return storeSilentNanos == 0
                 ? Environment.FOREVER
@@ -270,12 +275,8 @@ final class ArchiveConnection {
         if (running == null) {
             running = requests.poll();
         }
-        if (isSpare() && !takesRows) {
-            main.worker.thread.wake(); // a row may have been left to this one
-        }
         if (running != null) {
             waitingNanos = environment.nanoTime();
-            neededNanos = waitingNanos;
             if (waitingNanos - slowNanos > CALM_NANOS) {
                 overdueNanos = OVERDUE_NANOS;
             }

@@ -2,6 +2,7 @@ package dev.handover.archive.internal.database;
 
 import dev.handover.archive.ArchiveStore.Item;
 import dev.handover.replication.database.internal.DatabaseException;
+import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -42,12 +43,14 @@ public interface ArchiveTable {
     void create() throws DatabaseException;
 
     /** Inserts a row. Returns false if there is one with this name, or if another statement was in the way. */
-    default boolean insert(Part part) throws DatabaseException {
-        return insert(List.of(part));
-    }
+    boolean insert(Part part) throws DatabaseException;
 
-    /** Inserts rows with one commit. Returns false if it has not inserted one of them; it may have inserted others. */
-    boolean insert(List<Part> parts) throws DatabaseException;
+    /**
+     * Stores rows with one commit. A row that an earlier attempt has stored is {@linkplain #confirm confirmed}.
+     *
+     * @param parts with different names. A name always has the same content
+     */
+    void store(Collection<Part> parts) throws DatabaseException;
 
     /** Returns a row; null if there is none. */
     @Nullable

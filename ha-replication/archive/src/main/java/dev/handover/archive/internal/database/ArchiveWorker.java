@@ -256,6 +256,7 @@ final class ArchiveWorker {
         ArchiveTable open = table;
         if (open != null) {
             table = null;
+            owner.disconnected();
             if (isBroken) {
                 open.abort();
             }

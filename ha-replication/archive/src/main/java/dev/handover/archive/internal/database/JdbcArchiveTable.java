@@ -11,6 +11,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 public final class JdbcArchiveTable implements ArchiveTable {
     private static final Duration STATEMENT_LIMIT = Duration.ofSeconds(10);
     private static final Duration SILENCE_LIMIT = Duration.ofSeconds(15);
-    private static final int INSERTED_PARAMETERS = 6;
 
     @FunctionalInterface
     private interface Reader<T> {
@@ -38,7 +38,7 @@ public final class JdbcArchiveTable implements ArchiveTable {
     private final boolean readsStandbys;
 
     /** The statements by their numbers of rows. */
-    private final Map<Integer, String> insertions = new HashMap<>();
+    private final Map<Integer, String> upserts = new HashMap<>();
 
     private JdbcArchiveTable(JdbcConnection connection, String cluster, String table, boolean readsStandbys) {
         this.table = table;
@@ -61,7 +61,7 @@ public final class JdbcArchiveTable implements ArchiveTable {
     static Source spareSource(JdbcSource source) {
         Source open = source(source, "spare", false);
         return cluster -> {
-            if (source.hasSmallPool()) {
+            if (!(source.dataSource() instanceof Source) && !source.hasRoom()) {
                 throw new DatabaseException(DatabaseException.Kind.UNAVAILABLE, "the pool can spare no connection");
             }
             return open.openArchive(cluster);
@@ -98,29 +98,44 @@ public final class JdbcArchiveTable implements ArchiveTable {
     }
 
     @Override
-    public boolean insert(List<Part> parts) throws DatabaseException {
-        Object[] parameters = new Object[parts.size() * INSERTED_PARAMETERS];
-        int next = 0;
-        for (Part part : parts) {
-            parameters[next++] = cluster;
-            parameters[next++] = part.name();
-            parameters[next++] = part.upload();
-            parameters[next++] = part.part();
-            parameters[next++] = part.bytes();
-            parameters[next++] = part.content();
-        }
-        return changedUnlessInConflict(insertions.computeIfAbsent(parts.size(), this::insertion), parameters)
-                == parts.size();
+    public boolean insert(Part part) throws DatabaseException {
+        String sql = "INSERT" + into() + values(1) + (dialect == Dialect.POSTGRESQL ? " ON CONFLICT DO NOTHING" : "");
+        return changesUnlessInConflict(sql, parametersOf(List.of(part)));
     }
 
-    private String insertion(int rows) {
+    @Override
+    public void store(Collection<Part> parts) throws DatabaseException {
+        change(upserts.computeIfAbsent(parts.size(), this::upsert), parametersOf(parts));
+    }
+
+    private String upsert(int rows) {
+        String confirm = " written_millis = " + NAME + ".written_millis + 1";
+        return switch (dialect) {
+            case POSTGRESQL ->
+                "INSERT" + into() + values(rows) + " ON CONFLICT (cluster_name, name) DO UPDATE SET" + confirm;
+            case MARIADB, MYSQL -> "INSERT" + into() + values(rows) + " ON DUPLICATE KEY UPDATE" + confirm;
+            case H2 -> "MERGE" + into() + "KEY (cluster_name, name) " + values(rows);
+        };
+    }
+
+    private String into() {
+        return " INTO " + table + " (cluster_name, name, upload, part, object_bytes, written_millis, content) ";
+    }
+
+    private String values(int rows) {
         String row = "(?, ?, ?, ?, ?, " + dialect.nowMillis() + connection.showsWritable() + ", ?)";
         String values = "VALUES " + String.join(", ", Collections.nCopies(rows, row));
-        return "INSERT INTO " + table + " (cluster_name, name, upload, part, object_bytes, written_millis, content) "
-                + (dialect == Dialect.POSTGRESQL
-                        ? "SELECT * FROM (" + values + ") added WHERE " + dialect.writeSettings()
-                                + " ON CONFLICT DO NOTHING"
-                        : values);
+        return dialect == Dialect.POSTGRESQL
+                ? "SELECT * FROM (" + values + ") added WHERE " + dialect.writeSettings()
+                : values;
+    }
+
+    private Object[] parametersOf(Collection<Part> parts) {
+        List<Object> all = new ArrayList<>();
+        for (Part part : parts) {
+            Collections.addAll(all, cluster, part.name(), part.upload(), part.part(), part.bytes(), part.content());
+        }
+        return all.toArray();
     }
 
     @Override
@@ -173,7 +188,7 @@ public final class JdbcArchiveTable implements ArchiveTable {
         if (dialect == Dialect.MYSQL) { // it reads the table that it updates only through a derived table
             count = "SELECT found FROM (" + count + ") counted";
         }
-        int renamed = changedUnlessInConflict(
+        return changesUnlessInConflict(
                 "UPDATE " + table + " SET name = ?, object_bytes = ?" + where() + "name = ? AND ? = (" + count + ")",
                 newName,
                 bytes,
@@ -183,7 +198,6 @@ public final class JdbcArchiveTable implements ArchiveTable {
                 cluster,
                 name,
                 name + DatabaseArchiveStore.HIDDEN);
-        return renamed > 0;
     }
 
     @Override
@@ -246,12 +260,12 @@ public final class JdbcArchiveTable implements ArchiveTable {
         }
     }
 
-    private int changedUnlessInConflict(String sql, Object... parameters) throws DatabaseException {
+    private boolean changesUnlessInConflict(String sql, Object... parameters) throws DatabaseException {
         try {
-            return change(sql, parameters);
+            return change(sql, parameters) > 0;
         } catch (DatabaseException e) {
             if (e.kind() == DatabaseException.Kind.CONFLICT) {
-                return 0;
+                return false;
             }
             throw e;
         }

@@ -6,9 +6,9 @@ import dev.handover.archive.internal.database.ArchiveTable.Part;
 import dev.handover.internal.Environment;
 import dev.handover.replication.database.internal.DatabaseException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ final class WaitingRows {
     private static final int SHARED_ROWS = 100;
 
     private static final class Insertion implements Call<Boolean> {
-        final List<Part> rows = new ArrayList<>();
+        final Map<String, Part> rows = new LinkedHashMap<>();
         final CompletableFuture<Boolean> result;
         int bytes;
 
@@ -33,7 +33,8 @@ final class WaitingRows {
 
         @Override
         public Boolean run(ArchiveTable table) throws DatabaseException {
-            return table.insert(rows);
+            table.store(rows.values());
+            return true;
         }
     }
 
@@ -44,12 +45,13 @@ final class WaitingRows {
         this.environment = environment;
     }
 
-    /** Adds a row to the first statement with room for it. The result is that of {@link ArchiveTable#insert(List)}. */
+    /** Adds a row to the first statement with room for it. */
     synchronized CompletableFuture<Boolean> add(Part row) {
         Insertion shared = withRoomFor(row.content().length);
-        shared.rows.add(row);
+        shared.rows.put(row.name(), row);
         shared.bytes += row.content().length;
-        return shared.result;
+        // A caller that adds a stage to a common future could run those of other groups, under its own lock.
+        return shared.result.copy();
     }
 
     private Insertion withRoomFor(int bytes) {

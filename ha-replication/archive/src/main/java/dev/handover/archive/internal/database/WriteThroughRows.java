@@ -8,7 +8,6 @@ import dev.handover.archive.internal.database.ArchiveTable.Part;
 import dev.handover.archive.internal.format.EntryWriter;
 import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.LogObjects;
-import dev.handover.replication.database.internal.DatabaseException;
 import dev.handover.replication.protocol.internal.Effect;
 import dev.handover.replication.protocol.internal.FeatureLevels;
 import dev.handover.replication.protocol.internal.WriteThroughIds;
@@ -140,19 +139,7 @@ public final class WriteThroughRows {
     }
 
     private CompletableFuture<Boolean> insert(Part part) {
-        return connection
-                .write(part, store.spare)
-                .thenCompose(all -> all ? CompletableFuture.completedFuture(true) : insertAlone(part));
-    }
-
-    private CompletableFuture<Boolean> insertAlone(Part part) {
-        return connection.submit(table -> {
-            if (!table.insert(part) && !table.confirm(part.name())) { // an earlier attempt may have stored it
-                throw new DatabaseException(
-                        DatabaseException.Kind.CONFLICT, "another statement was in the way of " + part.name());
-            }
-            return true;
-        });
+        return connection.write(part, store.spare);
     }
 
     /**

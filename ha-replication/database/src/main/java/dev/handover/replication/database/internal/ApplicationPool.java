@@ -4,7 +4,6 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +18,10 @@ final class ApplicationPool {
             "getDefaultCatalog",
             "getConnectionInitSqls",
             "getInitSQL");
+
+    /** The maximum size in Hikari, Commons DBCP, Tomcat's pool, and c3p0 or Oracle's. */
+    private static final List<String> SIZES =
+            List.of("getMaximumPoolSize", "getMaxTotal", "getMaxActive", "getMaxPoolSize");
 
     private final DataSource source;
 
@@ -36,11 +39,15 @@ final class ApplicationPool {
                 .collect(Collectors.joining(" "));
     }
 
-    /** Returns whether Hikari, Commons DBCP or Tomcat has such a limit. A negative one is none. */
-    boolean allowsFewerThan(int connections) {
+    /** Returns false also for a data source that shows neither the size of a pool nor the URL of a driver. */
+    boolean allowsAtLeast(int connections) {
         Object pool = Objects.requireNonNullElse(hikari(), source);
-        return Stream.of("getMaximumPoolSize", "getMaxTotal", "getMaxActive")
-                .anyMatch(getter -> call(pool, getter) instanceof Integer most && most > 0 && most < connections);
+        for (String getter : SIZES) {
+            if (call(pool, getter) instanceof Integer size) {
+                return size < 0 || size >= connections;
+            }
+        }
+        return call(pool, "getUrl") != null;
     }
 
     /** Returns whether the pool is Hikari, and has connections that are not in use. */

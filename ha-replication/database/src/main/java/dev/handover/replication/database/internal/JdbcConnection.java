@@ -399,7 +399,7 @@ public final class JdbcConnection implements AutoCloseable {
                 .equals("1");
     }
 
-    /** Asks whether the server runs a statement of this node and table that came on another connection. */
+    /** Asks whether the server runs a statement that came on a connection which this one replaces. */
     public boolean runsEarlierStatement() throws SQLException {
         return own.runsAny(this);
     }

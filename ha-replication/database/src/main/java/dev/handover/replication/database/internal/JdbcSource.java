@@ -64,9 +64,9 @@ public final class JdbcSource {
         return location.schemas().archiveTable();
     }
 
-    /** Returns whether the pool is known to allow fewer than six connections. May block. */
-    public boolean hasSmallPool() {
-        return pool.allowsFewerThan(6);
+    /** Returns whether a node may keep a third connection. May block. */
+    public boolean hasRoom() {
+        return pool.allowsAtLeast(6);
     }
 
     /**

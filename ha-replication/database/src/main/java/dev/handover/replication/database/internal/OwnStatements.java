@@ -6,7 +6,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Finds the statements of one node and table that the server still runs. A session whose commit waits for a standby
+ * Finds the statements of one node and purpose that the server still runs. A session whose commit waits for a standby
  * does not notice that its client has gone, so each further attempt would cost the server a connection. Statements are
  * found by a comment, because a pooler hides the ids of sessions. Any thread.
  */

@@ -674,7 +674,8 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
         Configuration known = board.standing().configuration();
         boolean syncs =
                 known == null || replica.guarantees().syncs(known.inSync().size());
-        boolean waits = batching.waits(nowNanos(), core.commitIndex(), syncs) && !core.writesTwoBatches();
+        boolean waits = batching.waits(nowNanos(), core.commitIndex(), syncs)
+                && !(core.writesTwoBatches() && batching.hasFewCallers(core.commitIndex()));
         if (waits && batching.waitsForCallers()) {
             node.loop().touchAt(this, batching.untilNanos());
         }

@@ -11,7 +11,8 @@ package dev.handover.replication.internal.requests;
  * <p>A record of outcomes (O1) counts as one more caller, which returns right after the commit of its commands. Their
  * callers return only after the commit of the record, so the record never waits for them. The database takes one
  * batch at a time, and what just misses a batch waits for a whole commit. A write would pay that twice, so with records
- * and write-through, a batch begins only after the previous commit, however many commands wait.
+ * and write-through, a batch begins only after the previous commit, however many commands wait. A few callers do not wait
+ * while a far database takes two batches.
  *
  * <p>Belongs to the event loop.
  */
@@ -30,6 +31,7 @@ public final class Batching {
     /** Without syncs, a batch waits only for the commit of at least this many commands. */
     private static final int FEW_COMMANDS = 4;
 
+    private static final int FEW_CALLERS = 8;
     private static final int MAX_CREDIT = 16;
 
     /**
@@ -122,6 +124,17 @@ public final class Batching {
         hasWaited = false;
         expected = 0;
         return false;
+    }
+
+    /** Returns whether so few callers write that a second batch for a far database gains more than it costs. */
+    public boolean hasFewCallers(long commitIndex) {
+        long uncommitted = Math.max(0, lastIndex - commitIndex);
+        if (Math.max(waiting + uncommitted, expected) > FEW_CALLERS) {
+            return false;
+        }
+        underWay = (int) Math.min(underWay, uncommitted); // batches may overlap for ever
+        expected = 0;
+        return true;
     }
 
     private boolean isUnderWay() {

@@ -29,7 +29,6 @@ import org.slf4j.Logger;
  */
 public final class RowWriter {
     private static final Logger LOG = Loggers.of(RowWriter.class);
-    private static final int MODE = Integer.getInteger("mode", 1);
     /** Both connections may be broken, and a new one may work at once. */
     private static final int QUICK_RETRIES = 2;
 
@@ -38,7 +37,7 @@ public final class RowWriter {
     private static final long CANNOT_STORE_NANOS = TimeUnit.MILLISECONDS.toNanos(1250);
 
     /** Above the quickest commit of a database on the same host, and below that of one in another zone. */
-    private static final long FAR_NANOS = Long.getLong("far", 800_000);
+    private static final long FAR_NANOS = 800_000;
 
     private static final class Write {
         final WriteThroughRows.Change change;
@@ -152,13 +151,7 @@ public final class RowWriter {
             distance.appended(begun.lastIndex, environment.nanoTime());
             begun.change.get().whenComplete((done, failure) -> {
                 written(present, begun, failure);
-                if (Thread.holdsLock(this) || MODE == 1) {
-                    replica.node().loop().stepSoon();
-                } else if (MODE == 2) {
-                    replica.node().loop().help();
-                } else {
-                    replica.node().loop().wakeForTasks();
-                }
+                replica.node().loop().stepSoon(); // one thread then commits, applies and answers
             });
         }
     }

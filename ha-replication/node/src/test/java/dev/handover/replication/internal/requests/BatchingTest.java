@@ -92,6 +92,20 @@ class BatchingTest {
     }
 
     @Test
+    void shouldLetOnlyAFewCallersBeginASecondBatch() {
+        for (int index = 1; index <= 100; index++) { // each batch overlaps the previous one
+            batching.arrived(100);
+            assertThat(batching.hasFewCallers(Math.max(0, index - 2))).isTrue();
+            batching.sent();
+            batching.appended(1, index, 0);
+        }
+        for (int caller = 0; caller < 8; caller++) {
+            batching.arrived(100);
+        }
+        assertThat(batching.hasFewCallers(99)).isFalse();
+    }
+
+    @Test
     void shouldNotTakeBusyProcessorsOrSyncsForDistance() {
         arrivals.add(0L);
         commit = 2_000_000;

@@ -5,6 +5,7 @@ import dev.handover.archive.internal.database.ArchiveTable;
 import dev.handover.replication.database.internal.DatabaseException;
 import dev.handover.replication.database.internal.Row;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -55,17 +56,23 @@ final class SimulatedArchiveTable implements ArchiveTable {
     }
 
     @Override
-    public boolean insert(List<Part> parts) throws DatabaseException {
-        int bytes = parts.stream().mapToInt(part -> part.content().length).sum();
-        session.transfer(bytes);
-        database.archivedBytes += bytes;
-        return execute(rows -> {
-            boolean hasAll = true;
-            for (Part part : parts) {
-                hasAll &= rows.putIfAbsent(part.name(), rowOf(part)) == null;
-            }
-            return hasAll;
+    public boolean insert(Part part) throws DatabaseException {
+        send(part);
+        return execute(rows -> rows.putIfAbsent(part.name(), rowOf(part)) == null);
+    }
+
+    @Override
+    public void store(Collection<Part> parts) throws DatabaseException {
+        parts.forEach(this::send);
+        execute(rows -> {
+            parts.forEach(part -> rows.putIfAbsent(part.name(), rowOf(part)));
+            return true;
         });
+    }
+
+    private void send(Part part) {
+        session.transfer(part.content().length);
+        database.archivedBytes += part.content().length;
     }
 
     @Override

@@ -53,10 +53,10 @@ final class HiddenPool implements DataSource, ConnectionLife.Limited {
     private synchronized void enlarge(HikariDataSource pool) {
         if (enlarged.add(pool)) {
             int size = pool.getMaximumPoolSize() < 1 ? HIKARI_DEFAULT_SIZE : pool.getMaximumPoolSize(); // not started
-            pool.setMaximumPoolSize(size + NodeDatabase.KEPT_CONNECTIONS);
+            pool.setMaximumPoolSize(size + NodeDatabase.MOST_CONNECTIONS);
             LOG.info(
                     "The node keeps up to {} connections of the application's pool, whose maximum size is now {}",
-                    NodeDatabase.KEPT_CONNECTIONS,
+                    NodeDatabase.MOST_CONNECTIONS,
                     pool.getMaximumPoolSize());
         }
     }

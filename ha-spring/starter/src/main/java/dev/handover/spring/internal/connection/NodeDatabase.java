@@ -30,7 +30,10 @@ public final class NodeDatabase implements DisposableBean {
     public static final String BEAN = "handoverDatabase";
 
     /** One for the configuration store, and one for the archive. */
-    static final int KEPT_CONNECTIONS = 2;
+    private static final int KEPT_CONNECTIONS = 2;
+
+    /** A leader under load keeps one more, unless the pool is small. */
+    static final int MOST_CONNECTIONS = 3;
 
     private static final Logger LOG = Loggers.of(NodeDatabase.class);
 
@@ -110,7 +113,7 @@ public final class NodeDatabase implements DisposableBean {
         } else {
             LOG.info(
                     "The node keeps up to {} connections of {}. A pool must be larger by that number",
-                    KEPT_CONNECTIONS,
+                    MOST_CONNECTIONS,
                     source.getClass().getName());
         }
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A small pool for the node, with the settings of the application's Hikari pool. The node keeps two connections. In the
+ * A small pool for the node, with the settings of the application's Hikari pool. The node keeps its connections. In the
  * application's pool, they would be reported as leaks, and a broken one could not be replaced while that is exhausted.
  * Loaded only with Hikari.
  */

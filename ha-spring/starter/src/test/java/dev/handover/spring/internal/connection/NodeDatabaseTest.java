@@ -160,7 +160,7 @@ class NodeDatabaseTest {
                             .allMatch(kept -> kept.toString().contains(second.getJdbcUrl()));
                     assertThat(setting(bean)).isEqualTo("second");
                 }
-                assertThat(second.getMaximumPoolSize()).isEqualTo(3);
+                assertThat(second.getMaximumPoolSize()).isEqualTo(4);
             });
         }
     }
