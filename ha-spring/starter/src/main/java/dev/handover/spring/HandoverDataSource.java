@@ -18,8 +18,8 @@ import org.springframework.beans.factory.annotation.Qualifier;
  * }</pre>
  *
  * <p>The node keeps up to three connections. If the bean is a plain {@code HikariDataSource}, they come from a small
- * pool with the same settings. Otherwise they come from the bean, and a Hikari pool behind it is enlarged by two. The node stops
- * before the pool closes.
+ * pool with the same settings. Otherwise they come from the bean, and a Hikari pool behind it is enlarged by three. The
+ * node stops before the pool closes.
  */
 @Documented
 @Qualifier

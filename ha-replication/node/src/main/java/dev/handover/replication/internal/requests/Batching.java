@@ -11,8 +11,8 @@ package dev.handover.replication.internal.requests;
  * <p>A record of outcomes (O1) counts as one more caller, which returns right after the commit of its commands. Their
  * callers return only after the commit of the record, so the record never waits for them. The database takes one
  * batch at a time, and what just misses a batch waits for a whole commit. A write would pay that twice, so with records
- * and write-through, a batch begins only after the previous commit, however many commands wait. A few callers do not wait
- * while a far database takes two batches.
+ * and write-through, a batch begins only after the previous commit, however many commands wait. A few callers do not
+ * wait while a far database takes two batches.
  *
  * <p>Belongs to the event loop.
  */

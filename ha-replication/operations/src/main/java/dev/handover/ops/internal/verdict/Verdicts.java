@@ -101,7 +101,8 @@ public final class Verdicts {
         return blind(
                 "No node answers",
                 detail,
-                "Start the nodes. If they run, check the addresses, the network and the secret; the error message has the reason.",
+                "Start the nodes. If they run, check the addresses, the network and the secret;"
+                        + " the error message has the reason.",
                 "Only if they refuse to start, or their data is lost for good, " + Words.RUN_RECOVER,
                 recover);
     }
