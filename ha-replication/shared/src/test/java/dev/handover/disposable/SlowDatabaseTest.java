@@ -154,7 +154,7 @@ class SlowDatabaseTest {
     @Tag(Tier.SYSTEM)
     void shouldRefuseWhatTheDatabaseCannotTakeOfOneBurst(int caller) {
         Pod pod = slowPair().get(caller);
-        count(pod);
+        countFor(pod, 8); // until the follower has taken the uploads over
         List<Throwable> refusals = new ArrayList<>();
         List<Integer> acknowledged = new ArrayList<>();
         List<CompletableFuture<Boolean>> calls = IntStream.range(0, DOCUMENTS)

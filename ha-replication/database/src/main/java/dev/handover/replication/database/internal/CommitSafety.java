@@ -17,6 +17,7 @@ final class CommitSafety {
             + " WHERE (Variable_name IN ('wsrep_on', 'log_bin') AND Value = 'ON')"
             + " OR (Variable_name = 'wsrep_provider' AND Value NOT IN ('', 'none'))"
             + " OR (Variable_name = '" + INNODB_FLUSH + "' AND Value IN ('0', '2'))"
+            + " OR (Variable_name = 'binlog_format' AND Value = 'STATEMENT')"
             + " OR (Variable_name = 'sync_binlog' AND Value <> '1')";
 
     private volatile @Nullable String unsafeSetting;
@@ -61,6 +62,9 @@ final class CommitSafety {
             }
             JdbcConnection.LOG.debug("the variables of the database cannot be read: {}", SqlErrors.text(e));
             return INNODB_FLUSH;
+        }
+        if (!findings.containsAll(List.of("log_bin", "binlog_format"))) {
+            connection.allowVariablesInChanges();
         }
         if (findings.containsAll(List.of("wsrep_on", "wsrep_provider"))) {
             throw new DatabaseException(

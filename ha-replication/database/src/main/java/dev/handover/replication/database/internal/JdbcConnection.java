@@ -36,9 +36,6 @@ public final class JdbcConnection implements AutoCloseable {
     private static final String H2_REMOTE_SESSION = "SELECT SESSION_START FROM INFORMATION_SCHEMA.SESSIONS"
             + " WHERE SESSION_ID = SESSION_ID() AND SERVER IS NOT NULL";
 
-    private static final String LOGS_STATEMENTS =
-            "SHOW VARIABLES WHERE Variable_name = 'binlog_format' AND Value = 'STATEMENT'";
-
     @FunctionalInterface
     private interface Step {
         void run() throws SQLException;
@@ -65,9 +62,7 @@ public final class JdbcConnection implements AutoCloseable {
     /** When the session with a server of H2 began; empty for other connections, which never reconnect silently. */
     private String h2Session = "";
 
-    /** Whether a change may read a variable. With a binary log of statements, the server would warn of each. */
     private boolean readsVariables;
-
     private volatile boolean aborted;
     private volatile boolean committing;
 
@@ -156,7 +151,6 @@ public final class JdbcConnection implements AutoCloseable {
         } else if (dialect.isMySqlFamily()) {
             setVariable("autocommit", "1"); // the driver does not know of a statement that has changed it
             setVariable("sql_select_limit", "18446744073709551615"); // missing rows would look like lost changes
-            readsVariables = text(LOGS_STATEMENTS).isEmpty();
         } else {
             h2Session = text(H2_REMOTE_SESSION);
         }
@@ -164,6 +158,11 @@ public final class JdbcConnection implements AutoCloseable {
             setVariable("innodb_lock_wait_timeout", String.valueOf(LOCK_SECONDS));
             setVariable("lock_wait_timeout", String.valueOf(LOCK_SECONDS));
         }
+    }
+
+    /** Lets changes on MySQL or MariaDB read a variable. With a binary log of statements, the server warns of each. */
+    void allowVariablesInChanges() {
+        readsVariables = true;
     }
 
     /** Ends what an earlier user has left open, also after a {@code BEGIN} of which the pool does not know. */
