@@ -55,23 +55,21 @@ public final class RowWriter {
         }
     }
 
+    private record Span(long firstIndex, long lastIndex) {}
+
     /** What belongs to one epoch. */
     private static final class Rows {
         final Effect.LeadsAlone begun;
         /** The mark comes first, because a successor reads the entries only if it finds the mark. */
         final Deque<Write> writes = new ArrayDeque<>();
 
-        long sentIndex;
+        /** The batches that the archive may lack, in their order. */
+        final Deque<Span> batches = new ArrayDeque<>();
 
         /** -1 until the mark is stored. */
         long storedIndex = -1;
 
         long deletedIndex = -1;
-
-        /** The batches that begin up to the first index are deleted when the archive has reached the second. */
-        long deletableIndex = -1;
-
-        long neededIndex;
 
         Rows(Effect.LeadsAlone begun) {
             this.begun = begun;
@@ -123,10 +121,7 @@ public final class RowWriter {
         } else if (effect instanceof Effect.WriteThrough batch) {
             Rows present = Objects.requireNonNull(rows, "rows");
             long last = batch.entries().get(batch.entries().size() - 1).index();
-            present.sentIndex = last;
-            if (batch.entries().get(0).index() <= present.deletableIndex) {
-                present.neededIndex = last; // L2: a batch goes only when the archive has all of it
-            }
+            present.batches.add(new Span(batch.entries().get(0).index(), last));
             try {
                 present.writes.add(
                         new Write(table.entries(present.begun.configuration(), batch), last, replica.nowNanos()));
@@ -219,16 +214,16 @@ public final class RowWriter {
     /** The rows of earlier epochs go, too. They are needed until this leader has stored all that it has inherited. */
     private void deleteArchived(Rows present) {
         long stored = present.storedIndex;
-        if (stored < (hasState ? present.begun.lastIndex() : 0) || stored == present.deletedIndex || isDeleting) {
+        if (stored == present.deletedIndex || isDeleting) {
             return;
         }
-        long archived = hasState ? restorableTo(present) : stored;
-        if (present.deletableIndex <= present.deletedIndex) {
-            present.deletableIndex = stored;
-            present.neededIndex = Math.max(stored, present.sentIndex);
+        long archived = Math.min(stored, hasState ? restorableTo(present) : stored); // L2: only what the archive has
+        while (!present.batches.isEmpty() && present.batches.getFirst().lastIndex <= archived) {
+            present.batches.removeFirst();
         }
-        long toIndex = present.deletableIndex;
-        if (toIndex > present.deletedIndex && present.neededIndex <= archived) { // L2: only what the archive has
+        Span kept = present.batches.peekFirst(); // it can begin before the end of an earlier one
+        long toIndex = kept == null ? archived : Math.min(archived, kept.firstIndex - 1);
+        if (toIndex > present.deletedIndex && archived >= (hasState ? present.begun.lastIndex() : 0)) {
             isDeleting = true;
             table.delete(present.epoch(), present.deletedIndex + 1, toIndex)
                     .whenComplete((done, failure) -> deleted(present, toIndex, failure));
