@@ -338,12 +338,14 @@ class DatabaseApplicationIT {
     }
 
     @Test
-    void shouldPreferAnArchiveThatIsNamed() {
+    void shouldKeepTheTableBesideAnArchiveThatIsNamed() {
         String archive = "--handover.archive.store=file:" + directory;
         try (ConfigurableApplicationContext first = start(archive)) {
             prices(first).put("tea", "3.20");
         }
-        assertThat(tables()).isOne();
+        assertThat(tables()).isEqualTo(2);
+        assertThat(directory)
+                .isDirectoryRecursivelyContaining(file -> file.toString().contains("/log/"));
         assertThat(prices(start(archive)).get("tea")).isEqualTo("3.20");
     }
 

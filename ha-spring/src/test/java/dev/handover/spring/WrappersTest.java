@@ -55,6 +55,7 @@ class WrappersTest {
     private static boolean holds(Class<?> type, Class<?> wrapped) {
         return Arrays.stream(type.getDeclaredFields())
                 .filter(field -> !Modifier.isStatic(field.getModifiers()))
+                .filter(field -> !field.getName().startsWith("this$")) // an enclosing object is not wrapped
                 .map(Field::getType)
                 .anyMatch(wrapped::isAssignableFrom);
     }

@@ -78,8 +78,8 @@ abstract class ApplicationsOnPostgres extends Testbed {
                 .toList();
     }
 
-    private void checkWritesOnANewInstance(int firstSuccessor) throws IOException {
-        Set<String> keys = Set.of(ask(start(), "keys").split(",", -1));
+    private void checkWritesOnANewInstance(int firstSuccessor, String... jvmOptions) throws IOException {
+        Set<String> keys = Set.of(ask(start(jvmOptions), "keys").split(",", -1));
         assertThat(printed("put"))
                 .isNotEmpty()
                 .filteredOn(key -> !keys.contains(key))
@@ -93,8 +93,8 @@ abstract class ApplicationsOnPostgres extends Testbed {
     }
 
     /** @param together number of instances in each generation, of which the first is the successor */
-    void checkNothingIsLost(String what, int firstSuccessor, int together) throws IOException {
-        checkWritesOnANewInstance(firstSuccessor);
+    void checkNothingIsLost(String what, int firstSuccessor, int together, String... jvmOptions) throws IOException {
+        checkWritesOnANewInstance(firstSuccessor, jvmOptions);
         List<Long> millis = IntStream.iterate(firstSuccessor, i -> i < all.size(), i -> i + together)
                 .mapToObj(printed("serves")::get)
                 .map(Long::valueOf)

@@ -37,7 +37,7 @@ class WriteThroughIT extends ApplicationsOnPostgres {
             killAtOnce(three);
         }
 
-        checkNothingIsLost(kills + " kills of three", 3, 3);
+        checkNothingIsLost(kills + " kills of three", 3, 3, setting);
     }
 
     @Test
