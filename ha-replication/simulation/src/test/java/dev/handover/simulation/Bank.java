@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.CommandRejectedException;
+import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Role;
+import dev.handover.archive.internal.database.ArchiveTable;
 import dev.handover.event.HaEvent;
 import dev.handover.internal.BuildIdentity;
 import dev.handover.replication.Command;
@@ -33,6 +35,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -374,6 +377,14 @@ final class Bank implements AutoCloseable {
     Pod launch(String name, String version, Set<Trait> traits) {
         transcript.note("start " + name + " " + version + " " + new TreeSet<>(traits));
         return new Pod(name, version, traits);
+    }
+
+    /** L4: returns whether the stored leader is alone, without the mark that shortens its successor's wait. */
+    boolean isAloneWithoutMark() {
+        Configuration stored = Histories.stored(database, "bank", GROUP);
+        String mark = "~w/" + GROUP + "/" + HexFormat.of().toHexDigits(stored.epoch()) + ".m.";
+        return stored.inSync().size() == 1
+                && database.rowNames(ArchiveTable.NAME, "bank").stream().noneMatch(name -> name.startsWith(mark));
     }
 
     /** Lets the database or the voters answer these instances after about this time. */

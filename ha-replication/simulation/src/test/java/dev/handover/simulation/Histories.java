@@ -76,7 +76,7 @@ final class Histories {
 
     private void look(boolean checks) {
         for (GroupId group : world.groups) {
-            Row row = rowOf(group);
+            Row row = rowOf(database, Shell.CLUSTER, group);
             if (row != null && rows.put(group, row) != row) {
                 VersionedConfiguration now = GroupRecord.configuration(register(row));
                 Configuration before = now == null ? stored.remove(group) : stored.put(group, now.configuration());
@@ -91,9 +91,14 @@ final class Histories {
         return new Register(Ballot.NONE, Ballot.NONE.process(), row.stamp(), row.version(), row.content());
     }
 
-    private Row rowOf(GroupId group) {
+    static Configuration stored(SimulatedDatabase database, String cluster, GroupId group) {
+        return GroupRecord.configuration(register(rowOf(database, cluster, group)))
+                .configuration();
+    }
+
+    private static Row rowOf(SimulatedDatabase database, String cluster, GroupId group) {
         try {
-            return database.table(StoreTable.NAME, Shell.CLUSTER).get(GroupRecord.name(group));
+            return database.table(StoreTable.NAME, cluster).get(GroupRecord.name(group));
         } catch (DatabaseException e) {
             return null; // no node has created the table yet
         }

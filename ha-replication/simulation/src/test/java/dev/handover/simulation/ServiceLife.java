@@ -330,8 +330,11 @@ final class ServiceLife {
 
         leader.pod.process.kill();
         pass(random.nextInt(2000));
+        if (bank.isAloneWithoutMark()) { // the kill has come between two commits
+            restartedNanos = now() + RESTART_AFTER_KILL.toNanos();
+        }
         start(leader, leader.release);
-        long begun = now();
+        long begun = Math.max(now(), restartedNanos);
         becomesReady(leader);
         assertThat(Duration.ofNanos(now() - begun))
                 .as("the start beside a stopping instance")
