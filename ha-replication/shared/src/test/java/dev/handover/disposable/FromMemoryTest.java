@@ -45,6 +45,7 @@ class FromMemoryTest {
 
     @Test
     void shouldNotWaitForTheDiskUntilTooMuchIsUnwritten() {
+        pods.writesThrough = false; // a commit of the database would hide the wait
         List<Pod> three = pods.start(3);
         Pod leader = three.get(0);
         stall(three.get(1));

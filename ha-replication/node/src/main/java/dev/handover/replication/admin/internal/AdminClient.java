@@ -99,6 +99,8 @@ public final class AdminClient implements AutoCloseable {
                         timeout,
                         "the nodes admit ha-admin only if it can write its key to "
                                 + store.description().name() + ", which has not succeeded");
+            } else if (table != null && store != null) {
+                members(store); // a node renews its row when it is dialled, which only an earlier read makes visible
             }
             transport.connectTo(new TreeMap<>(nodes));
         } catch (IOException | RuntimeException e) {
