@@ -43,7 +43,8 @@ final class ImpatientCallers implements Procedure {
         this.world = world;
         world.groups.add(Instance.SHARED);
         habit = Plan.pick(world.random, List.of(Habit.values()));
-        answersLate = habit != Habit.EXITS && world.random.nextInt(3) > 0;
+        boolean restartsDuringStarts = world.platform.writing == Platform.Writing.QUICK_RESTART;
+        answersLate = habit != Habit.EXITS && world.random.nextInt(3) > 0 && !restartsDuringStarts;
         if (!answersLate && habit != Habit.LEAVES_AND_JOINS) {
             world.platform.lease = Duration.ofSeconds(60);
         }

@@ -326,7 +326,7 @@ final class ServiceLife {
         bank.transcript.note("kill " + leader.name + " while " + other.name + " stops");
         other.isStopping = true;
         other.pod.beginStop(Duration.ofSeconds(20));
-        pass(writesThrough ? random.nextInt(2000) : 0); // any other leader would remove the stopping member
+        pass(writesThrough && random.nextBoolean() ? random.nextInt(2000) : 0); // later, it has been removed
 
         leader.pod.process.kill();
         pass(random.nextInt(2000));

@@ -22,6 +22,13 @@ final class StuckArchive implements Procedure {
     private World world;
     private Duration bound;
 
+    /** Only without write-through is there a loss to bound, so most worlds get that setting. */
+    @Override
+    public void prepare(World world) {
+        boolean wasLossy = world.platform.writing == Platform.Writing.FROM_MEMORY;
+        world.platform.writing = wasLossy ? Platform.Writing.DEFAULT : Platform.Writing.FROM_MEMORY;
+    }
+
     @Override
     public void run(World world) {
         this.world = world;
