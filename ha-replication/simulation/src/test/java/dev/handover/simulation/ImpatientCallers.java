@@ -43,10 +43,11 @@ final class ImpatientCallers implements Procedure {
         this.world = world;
         world.groups.add(Instance.SHARED);
         habit = Plan.pick(world.random, List.of(Habit.values()));
-        boolean restartsDuringStarts = world.platform.writing == Platform.Writing.QUICK_RESTART;
-        answersLate = habit != Habit.EXITS && world.random.nextInt(3) > 0 && !restartsDuringStarts;
+        answersLate = habit != Habit.EXITS && world.random.nextInt(3) > 0;
         if (!answersLate && habit != Habit.LEAVES_AND_JOINS) {
             world.platform.lease = Duration.ofSeconds(60);
+        } else if (habit == Habit.LEAVES_AND_JOINS) { // the wait must outlast a caller's patience
+            world.platform.lease = Duration.ofSeconds(15);
         }
     }
 
@@ -59,6 +60,8 @@ final class ImpatientCallers implements Procedure {
         world.platform.start = this::join;
         try (Period down = world.disturbances.begin(Kind.ALL_DOWN, world.machines())) {
             world.machines().forEach(Machine::kill);
+            // With a short lease, the restart can be over before the last instance has started.
+            world.platform.histories.whenRestarted = group -> answersLate &= !group.equals(Instance.SHARED);
             world.startInAnyOrder(world.machines());
             Duration restart = world.platform.restartTime().plus(World.RECONNECTION);
             if (answersLate) {

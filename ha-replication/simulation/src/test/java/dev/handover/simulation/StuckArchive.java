@@ -44,7 +44,7 @@ final class StuckArchive implements Procedure {
         world.counts.add("the archive is stuck");
         stuck(true);
         world.sleep(bound.toMillis() + 3000);
-        if (world.random.nextBoolean()) {
+        if (world.random.nextInt(4) > 0) {
             replaceAll();
         }
         world.sleep(10_000);
