@@ -10,26 +10,36 @@ import java.util.function.LongSupplier;
  */
 public final class CompressionBudget {
     /** For objects that are not urgent. */
-    public static final CompressionBudget UNLIMITED = new CompressionBudget(() -> 0, Long.MAX_VALUE / 2);
+    public static final CompressionBudget UNLIMITED = new CompressionBudget(() -> 0, Long.MAX_VALUE / 2, false);
 
     /**
      * For objects that arrive so fast that only a small part of them could be compressed, at the expense of commands.
      */
-    static final CompressionBudget NONE = new CompressionBudget(() -> 0, Long.MIN_VALUE / 2);
+    static final CompressionBudget NONE = new CompressionBudget(() -> 0, Long.MIN_VALUE / 2, false);
 
     private static final int SHARE = 20;
     private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final LongSupplier clock;
     private final boolean unlimited;
+    private final boolean countsOnlyPoorBlocks;
     private long leftNanos;
     private long sinceNanos;
 
     public CompressionBudget(Environment environment) {
-        this(environment::nanoTime, MAX_NANOS);
+        this(environment::nanoTime, MAX_NANOS, false);
     }
 
-    private CompressionBudget(LongSupplier clock, long leftNanos) {
+    /**
+     * Returns a budget that is used up only by blocks that shrink by less than a third. Such data is then compressed
+     * only as long as a slow store leaves the time for it.
+     */
+    public static CompressionBudget forPoorBlocks(Environment environment) {
+        return new CompressionBudget(environment::nanoTime, MAX_NANOS, true);
+    }
+
+    CompressionBudget(LongSupplier clock, long leftNanos, boolean countsOnlyPoorBlocks) {
+        this.countsOnlyPoorBlocks = countsOnlyPoorBlocks;
         this.clock = clock;
         sinceNanos = clock.getAsLong();
         this.leftNanos = leftNanos;
@@ -53,7 +63,9 @@ public final class CompressionBudget {
     }
 
     /** Deducts the time that has passed since {@link #begin}. */
-    synchronized void spendSince(long begin) {
-        leftNanos -= clock.getAsLong() - begin;
+    synchronized void spendSince(long begin, boolean isPoor) {
+        if (isPoor || !countsOnlyPoorBlocks) {
+            leftNanos -= clock.getAsLong() - begin;
+        }
     }
 }

@@ -118,7 +118,7 @@ final class ObjectEncoder extends InputStream {
         used.setInput(bytes, 0, length);
         used.finish();
         int count = used.deflate(deflated);
-        budget.spendSince(begin);
+        budget.spendSince(begin, 3L * count > 2L * length);
         return used.finished() ? Math.min(count, length) : length;
     }
 

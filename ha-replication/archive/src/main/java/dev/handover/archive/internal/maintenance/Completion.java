@@ -5,6 +5,7 @@ import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Range;
+import dev.handover.archive.internal.format.CompressionBudget;
 import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.ObjectWriter;
 import dev.handover.archive.internal.source.ArchiveSource;
@@ -79,6 +80,7 @@ public final class Completion {
                 keys,
                 source.group(),
                 history.lineage(),
-                source.self().node());
+                source.self().node(),
+                CompressionBudget.forPoorBlocks(environment));
     }
 }
