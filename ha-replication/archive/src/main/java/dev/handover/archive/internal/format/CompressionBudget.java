@@ -57,6 +57,11 @@ public final class CompressionBudget {
         return leftNanos > 0;
     }
 
+    /** Returns whether blocks that shrink well are compressed even without time left. */
+    boolean countsOnlyPoorBlocks() {
+        return countsOnlyPoorBlocks;
+    }
+
     /** Returns the value for {@link #spendSince} of work that begins now. */
     long begin() {
         return clock.getAsLong();
@@ -66,6 +71,9 @@ public final class CompressionBudget {
     synchronized void spendSince(long begin, boolean isPoor) {
         if (isPoor || !countsOnlyPoorBlocks) {
             leftNanos -= clock.getAsLong() - begin;
+        }
+        if (countsOnlyPoorBlocks) { // a pause of the process must not end the compression for a slow store
+            leftNanos = Math.max(leftNanos, -MAX_NANOS);
         }
     }
 }

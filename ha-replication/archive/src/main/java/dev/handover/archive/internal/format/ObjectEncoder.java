@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Encodes an object while it is read, from its content to the bytes that are stored. Not thread-safe. */
 final class ObjectEncoder extends InputStream {
     private static final byte[] NO_BYTES = {};
+    private static final int SAMPLE_BYTES = 4 << 10;
 
     private final ObjectContent content;
     private final BlockCodec codec;
@@ -86,7 +87,7 @@ final class ObjectEncoder extends InputStream {
     private void block(byte[] bytes, int length) throws IOException {
         int flags = ended ? BlockCodec.LAST : 0;
         byte[] now = bytes;
-        int count = budget.isLeft() ? deflate(bytes, length) : length;
+        int count = budget.isLeft() || shrinksForFree(bytes, length) ? deflate(bytes, length) : length;
         if (count < length) {
             flags |= BlockCodec.DEFLATED;
             now = deflated;
@@ -105,6 +106,15 @@ final class ObjectEncoder extends InputStream {
         after.clear().putInt(codec.checksum(number, word, now, count)).flip();
     }
 
+    private boolean shrinksForFree(byte[] bytes, int length) {
+        int sample = Math.min(length, SAMPLE_BYTES);
+        return budget.countsOnlyPoorBlocks() && !isPoor(deflate(bytes, sample), sample);
+    }
+
+    private static boolean isPoor(int compressed, int length) {
+        return 3L * compressed > 2L * length;
+    }
+
     /** Compresses a block and returns its new length; the old one if compression does not make it shorter. */
     private int deflate(byte[] bytes, int length) {
         long begin = budget.begin();
@@ -118,7 +128,7 @@ final class ObjectEncoder extends InputStream {
         used.setInput(bytes, 0, length);
         used.finish();
         int count = used.deflate(deflated);
-        budget.spendSince(begin, 3L * count > 2L * length);
+        budget.spendSince(begin, isPoor(count, length));
         return used.finished() ? Math.min(count, length) : length;
     }
 

@@ -8,6 +8,7 @@ import dev.handover.NodeId;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Random;
 import java.util.UUID;
@@ -61,6 +62,14 @@ class CompressionBudgetTest {
     void shouldCompressAllThatShrinksWell() throws IOException {
         assertThat(shareOf("tea,".repeat(BLOCKS * BlockCodec.MAX / 4).getBytes(US_ASCII), 0))
                 .isLessThan(0.01);
+    }
+
+    @Test
+    void shouldCompressWhatShrinksWellAfterNoise() throws IOException {
+        byte[] half = noise();
+        Arrays.fill(half, half.length / 2, half.length, (byte) 't');
+
+        assertThat(shareOf(half, 0)).isBetween(0.45, 0.51);
     }
 
     @Test
