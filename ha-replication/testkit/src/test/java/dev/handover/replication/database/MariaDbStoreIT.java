@@ -1,10 +1,13 @@
 package dev.handover.replication.database;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.mysql.cj.jdbc.MysqlDataSource;
 import dev.handover.Tier;
 import dev.handover.harness.Child;
 import dev.handover.harness.Program;
 import dev.handover.replication.database.internal.Dialect;
+import dev.handover.replication.database.internal.JdbcSource;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -13,8 +16,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.mariadb.jdbc.MariaDbDataSource;
+import org.mariadb.jdbc.MariaDbPoolDataSource;
 
 @Tag(Tier.EXTENDED)
 class MariaDbStoreIT {
@@ -100,6 +105,14 @@ class MariaDbStoreIT {
 
     @Nested
     class Faults extends InnoDbFaults {
+        @Test
+        void shouldKeepNoThirdConnectionFromTheDriversOwnPool() throws SQLException {
+            String url = ((MariaDbDataSource) direct).getUrl();
+            try (MariaDbPoolDataSource pool = new MariaDbPoolDataSource(url + "&maxPoolSize=3")) {
+                assertThat(new JdbcSource(pool).hasRoom()).isFalse();
+            }
+        }
+
         @Override
         TestServer server() {
             return server;

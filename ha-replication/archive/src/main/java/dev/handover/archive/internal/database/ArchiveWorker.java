@@ -177,7 +177,9 @@ final class ArchiveWorker {
         try {
             request.result().complete(execute(request.call()));
         } catch (DatabaseException e) {
-            owner.noteTrouble();
+            if (e.kind() != Kind.CONFLICT) { // the node's two connections can be in each other's way
+                owner.noteTrouble();
+            }
             ArchiveTable open = table;
             if (open != null && (e.kind() == Kind.READ_ONLY || !open.isUsable())) {
                 disconnect(true); // a new connection may reach a new primary server
@@ -226,6 +228,9 @@ final class ArchiveWorker {
             }
             LOG.debug("the archive's connection is being replaced, because {}", e.reason());
             disconnect(true);
+            if (owner.isSpare()) {
+                throw e; // the repetition need not wait for the pool
+            }
             return call.run(connect());
         }
     }

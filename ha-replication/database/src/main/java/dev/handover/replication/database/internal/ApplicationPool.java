@@ -47,7 +47,8 @@ final class ApplicationPool {
                 return size < 0 || size >= connections;
             }
         }
-        return call(pool, "getUrl") != null;
+        // Drivers have pools of their own, too, which show only their URL.
+        return call(pool, "getUrl") != null && !pool.getClass().getName().contains("Pool");
     }
 
     /** Returns whether the pool is Hikari, and has connections that are not in use. */
