@@ -415,10 +415,11 @@ final class Hub {
     String refusalOf(Greeting greeting, @Nullable Peer dialled, Channel channel) {
         NodeId speaker = greeting.speaker();
         if (speaker.equals(self) && !greeting.addressee().equals(self) && isThisProcess(greeting.hello())) {
-            return "this is node " + self + ", not " + greeting.addressee() + ": it has dialled itself, because "
-                    + greeting.addressee()
-                    + " announces an address that leads to this host, such as localhost. Have that node listen on, or advertise, an address by which other hosts reach it."
-                    + " If that node has ended and this one has its address, nothing is wrong."
+            return "this is node " + self + ", not " + greeting.addressee()
+                    + ": it has dialled itself. After a restart on the same port, that is harmless."
+                    + " Otherwise, " + greeting.addressee()
+                    + " announces an address that leads to this host, such as localhost."
+                    + " Have that node listen on, or advertise, an address by which other hosts reach it."
                     + " If there is no such node, correct its name in the voters setting";
         }
         if (!greeting.addressee().equals(self)) {
