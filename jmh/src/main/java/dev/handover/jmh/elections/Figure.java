@@ -12,7 +12,7 @@ enum Figure {
     ZOOKEEPER_KILL("job on ZooKeeper, kill", 44),
     ZOOKEEPER_SILENCE("job on ZooKeeper, silent host", 9_500),
     ELECTION_KILL("LeaderElection with fast failover, kill", 41),
-    WRITE_GAP("gap between writes, leader killed", 181),
+    WRITE_GAP("gap between writes, leader killed", 225),
     WAY_BACK("previous version live, after the order to go back", 56),
     LONE_RESTART("next instance serves, the only one killed", 4_800),
     LOST_WRITES("writes lost, all instances killed", 0);
