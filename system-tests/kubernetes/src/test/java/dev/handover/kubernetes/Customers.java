@@ -6,15 +6,18 @@ import dev.handover.harness.Child;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A process that requests both pages of {@link Orders} again and again, each time on a new connection and without a
+ * A process that requests each page of {@link Orders} again and again, each time on a new connection and without a
  * retry. It prints each {@link Request}.
  */
 final class Customers {
     static final String PLAIN = "GET:/about";
     static final String ORDER = "POST:/orders";
+    static final String COUNT = "GET:/orders";
+    static final List<String> PAGES = List.of(PLAIN, ORDER, COUNT);
 
     private static final int CONNECT_MILLIS = 500;
     private static final int ANSWER_MILLIS = 20_000;
@@ -38,7 +41,7 @@ final class Customers {
     /** Argument: the address of the service. */
     public static void main(String[] arguments) {
         Child.endWithParent();
-        for (String page : new String[] {PLAIN, ORDER}) {
+        for (String page : PAGES) {
             new Thread(() -> {
                         while (true) {
                             long begun = System.nanoTime();

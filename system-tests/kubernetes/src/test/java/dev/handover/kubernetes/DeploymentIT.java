@@ -1,6 +1,8 @@
 package dev.handover.kubernetes;
 
+import static dev.handover.kubernetes.Customers.COUNT;
 import static dev.handover.kubernetes.Customers.ORDER;
+import static dev.handover.kubernetes.Customers.PAGES;
 import static dev.handover.kubernetes.Customers.PLAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -183,16 +185,22 @@ class DeploymentIT {
         checkNothingFailed();
     }
 
+    /** Reads continue for the store lease of 30 s. Reads and writes are back within 15 s of the database. */
     @Test
     @Order(6)
-    void shouldServeOtherPagesWhileTheDatabaseIsAway() {
+    void shouldReadForTheLeaseAndServeOtherPagesWhileTheDatabaseIsAway() {
         String restarts = ofPods("{..restartCount}");
         database.stop();
         last(Duration.ofSeconds(60));
         database.start();
         awaitThreeReady();
 
-        checkGaps(Duration.ofSeconds(5), Duration.ofSeconds(45));
+        checkGaps(Duration.ofSeconds(5), Duration.ofSeconds(60 + 15));
+        assertThat(longestGap(COUNT)).as("the gap of reads").isLessThan(Duration.ofSeconds(30 + 15));
+        assertThat(requests(COUNT))
+                .filteredOn(read -> read.begun() - begun < Duration.ofSeconds(25).toNanos())
+                .isNotEmpty()
+                .noneMatch(Request::failed);
         assertThat(requests(PLAIN)).noneMatch(Request::failed);
         assertThat(ofPods("{..restartCount}")).isEqualTo(restarts);
         checkNoOrderIsLost();
@@ -217,6 +225,7 @@ class DeploymentIT {
         assertThat(longestGap(ORDER).minus(longestGap(PLAIN)))
                 .as("the time in which only the page without shared state works")
                 .isGreaterThan(Duration.ofSeconds(15));
+        checkNoOrderIsLost();
     }
 
     /** Replaces the Deployment by the two of docs/guides/blue-green-setup.md. */
@@ -324,9 +333,9 @@ class DeploymentIT {
         }
     }
 
-    /** Waits until both pages have answered ten times in a row, and the job has run. */
+    /** Waits until all pages have answered ten times in a row, and the job has run. */
     private static void awaitService(long since) {
-        for (String page : List.of(PLAIN, ORDER)) {
+        for (String page : PAGES) {
             Await.until("answers of " + page, Cluster.WAIT_LIMIT, () -> {
                 last(Duration.ofMillis(500));
                 List<Request> all = requests(page, since);
@@ -371,7 +380,9 @@ class DeploymentIT {
     }
 
     private void checkGaps(Duration ofPlainPage, Duration ofOrders) {
-        System.out.printf("FIGURE %s: plain page %s; orders %s%n", name, summary(PLAIN), summary(ORDER));
+        System.out.printf(
+                "FIGURE %s: plain page %s; orders %s; reads %s%n",
+                name, summary(PLAIN), summary(ORDER), summary(COUNT));
         assertThat(longestGap(PLAIN)).as("the gap of the plain page").isLessThan(ofPlainPage);
         assertThat(longestGap(ORDER)).as("the gap of orders").isLessThan(ofOrders);
     }
@@ -390,8 +401,7 @@ class DeploymentIT {
 
     private void checkNothingFailed() {
         checkGaps(Duration.ofSeconds(5), Duration.ofSeconds(5));
-        assertThat(requests(PLAIN)).noneMatch(Request::failed);
-        assertThat(requests(ORDER)).noneMatch(Request::failed);
+        PAGES.forEach(page -> assertThat(requests(page)).noneMatch(Request::failed));
         checkNoOrderIsLost();
     }
 

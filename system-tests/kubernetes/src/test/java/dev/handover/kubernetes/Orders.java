@@ -14,7 +14,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** The application in the pods: a page without shared state, one that counts, and a job. */
+/** The application in the pods: a page without shared state, one that counts, one that reads, and a job. */
 @SpringBootApplication
 @EnableScheduling
 @RestController
@@ -53,6 +53,11 @@ public class Orders {
     @PostMapping("/orders")
     String order() {
         return String.valueOf(orders.add(1));
+    }
+
+    @GetMapping("/orders")
+    String count() {
+        return String.valueOf(orders.get());
     }
 
     /** Records each run with the monotonic clock, which all containers of a host share. */
