@@ -64,7 +64,6 @@ final class ArchiveWorker {
         this.life = life;
         this.cluster = cluster;
         usedNanos = environment.nanoTime();
-        hasSeenTable = owner.isSpare();
         thread = environment.newLoop("handover-database-archive", this::turn);
     }
 
@@ -177,11 +176,13 @@ final class ArchiveWorker {
         try {
             request.result().complete(execute(request.call()));
         } catch (DatabaseException e) {
-            if (e.kind() != Kind.CONFLICT) { // the node's two connections can be in each other's way
+            // The main connection repeats a write that the spare was refused, and meets a general refusal itself.
+            boolean isSpareRefused = owner.isSpare() && (e.kind() == Kind.REFUSED || e.kind() == Kind.NO_TABLE);
+            if (!isSpareRefused && e.kind() != Kind.CONFLICT) { // the two connections can be in each other's way
                 owner.noteTrouble();
             }
             ArchiveTable open = table;
-            if (open != null && (e.kind() == Kind.READ_ONLY || !open.isUsable())) {
+            if (open != null && (isSpareRefused || e.kind() == Kind.READ_ONLY || !open.isUsable())) {
                 disconnect(true); // a new connection may reach a new primary server
             }
             request.result().completeExceptionally(e.kind() == Kind.REFUSED ? new BlockedException(e.reason()) : e);
@@ -200,22 +201,26 @@ final class ArchiveWorker {
             open = null;
         }
         open = open == null ? connect() : open;
-        T result;
-        try {
-            result = runOrReplace(call, open);
-        } catch (DatabaseException e) {
-            open = table;
-            if (open == null || e.kind() != Kind.NO_TABLE || !mayCreate()) {
-                throw e;
-            }
-            open.create();
-            result = call.run(open);
-        }
+        T result = owner.isSpare() ? call.run(open) : runOrCreate(call, open);
         life.worked();
         usedNanos = environment.nanoTime();
         hasSeenTable = true;
         missedNanos = 0;
         return result;
+    }
+
+    /** Runs a statement, and again after creating the table if that is missing. */
+    private <T> T runOrCreate(Call<T> call, ArchiveTable open) throws DatabaseException {
+        try {
+            return runOrReplace(call, open);
+        } catch (DatabaseException e) {
+            ArchiveTable present = table;
+            if (present == null || e.kind() != Kind.NO_TABLE || !mayCreate()) {
+                throw e;
+            }
+            present.create();
+            return call.run(present);
+        }
     }
 
     /** Runs a statement, and again on a new connection if the refusal may concern only this one. */
@@ -228,9 +233,6 @@ final class ArchiveWorker {
             }
             LOG.debug("the archive's connection is being replaced, because {}", e.reason());
             disconnect(true);
-            if (owner.isSpare()) {
-                throw e; // the repetition need not wait for the pool
-            }
             return call.run(connect());
         }
     }
