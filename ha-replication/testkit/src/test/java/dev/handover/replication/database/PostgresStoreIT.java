@@ -9,7 +9,10 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.handover.Await;
 import dev.handover.FreePort;
 import dev.handover.archive.ArchiveStore;
+import dev.handover.archive.internal.database.ArchiveTable;
+import dev.handover.archive.internal.database.ArchiveTable.Part;
 import dev.handover.archive.internal.database.DatabaseArchiveStore;
+import dev.handover.archive.internal.database.JdbcArchiveTable;
 import dev.handover.harness.Child;
 import dev.handover.harness.PostgresServer;
 import dev.handover.replication.database.internal.Dialect;
@@ -115,6 +118,25 @@ class PostgresStoreIT {
         @Override
         TestServer server() {
             return primary;
+        }
+
+        @Test
+        void shouldRefuseAWriteThatATriggerDiscards() throws Exception {
+            ArchiveTable table =
+                    JdbcArchiveTable.source(new JdbcSource(dataSource()), false).openArchive("shop");
+            try {
+                table.create();
+                TestServer.execute(
+                        dataSource(),
+                        "CREATE FUNCTION discard() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'",
+                        "CREATE TRIGGER filter BEFORE INSERT ON handover_archive FOR EACH ROW WHEN (NEW.name = 'b')"
+                                + " EXECUTE FUNCTION discard()");
+                List<Part> rows = List.of(new Part("a", 0, 0, 1, new byte[1]), new Part("b", 0, 0, 1, new byte[1]));
+
+                assertThatThrownBy(() -> table.store(rows)).hasMessageContainingAll("1 of 2 rows", "trigger");
+            } finally {
+                table.close();
+            }
         }
     }
 

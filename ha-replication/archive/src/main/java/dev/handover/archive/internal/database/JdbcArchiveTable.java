@@ -105,7 +105,14 @@ public final class JdbcArchiveTable implements ArchiveTable {
 
     @Override
     public void store(Collection<Part> parts) throws DatabaseException {
-        change(upserts.computeIfAbsent(parts.size(), this::upsert), parametersOf(parts));
+        int changed = change(upserts.computeIfAbsent(parts.size(), this::upsert), parametersOf(parts));
+        // Only PostgreSQL can discard a row silently. The count of MySQL and MariaDB depends on the driver's options.
+        if (dialect == Dialect.POSTGRESQL && changed < parts.size()) {
+            throw new DatabaseException(
+                    DatabaseException.Kind.REFUSED,
+                    "the table " + table + " has stored " + changed + " of " + parts.size()
+                            + " rows without an error; remove the trigger or rule that discards them");
+        }
     }
 
     private String upsert(int rows) {
