@@ -75,7 +75,6 @@ class DisasterTableTest {
     private Instant time = Instant.EPOCH;
     private HaNode node;
     private boolean writesThrough;
-    private boolean keepsTable = true;
 
     @BeforeAll
     static void startServer(@TempDir Path files) throws IOException {
@@ -236,17 +235,22 @@ class DisasterTableTest {
         }
     }
 
+    /** An archive of preview 12 could replace the table. */
     @Test
     @Tag(Tier.EXTENDED)
-    void shouldFailTheRehearsalOfAnArchiveThatReplacesTheTable() throws Exception {
-        keepsTable = false;
+    void shouldFailTheRehearsalIfTheTableLacksTheGroup() throws Exception {
         start().map("prices").put("tea", "3");
         awaitArchive();
+        stop();
+        try (Connection connection = source().getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.execute("DELETE FROM handover_archive");
+        }
         try (ArchiveStore archive = ArchiveStores.open(backup);
                 DatabaseStore live = new DatabaseStore(source(), "orders")) {
             assertThatThrownBy(Rehearsal.of(archive, SHARED, SharedState::stateMachine)
                             .live(live)::run)
-                    .hasMessageContaining("beside-table=true");
+                    .hasMessageContaining("do not archive group shared in the database");
         }
     }
 
@@ -297,7 +301,6 @@ class DisasterTableTest {
                 .database(source(), "orders")
                 .storeLease(Duration.ofSeconds(5))
                 .archive(ArchiveSettings.of(ArchiveStores.open(backup)))
-                .archiveBesideTable(keepsTable)
                 .writeThrough(writesThrough)
                 .transport(NettyTransport.listen("127.0.0.1", 0))
                 .storage(new StorageOptions(1 << 20, 0))

@@ -198,7 +198,8 @@ class DeploymentIT {
         checkGaps(Duration.ofSeconds(5), Duration.ofSeconds(60 + 15));
         assertThat(longestGap(COUNT)).as("the gap of reads").isLessThan(Duration.ofSeconds(30 + 15));
         assertThat(requests(COUNT))
-                .filteredOn(read -> read.begun() - begun < Duration.ofSeconds(25).toNanos())
+                .filteredOn(
+                        read -> read.begun() - begun < Duration.ofSeconds(25).toNanos())
                 .isNotEmpty()
                 .noneMatch(Request::failed);
         assertThat(requests(PLAIN)).noneMatch(Request::failed);

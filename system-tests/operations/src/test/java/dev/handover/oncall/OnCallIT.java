@@ -53,7 +53,7 @@ class OnCallIT {
     @SuppressWarnings("try") // the database is stopped early
     void shouldNameEachFaultAndOfferItsRemedy(@TempDir Path directory, @TempDir Path data) throws Exception {
         PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MILLIS);
-        try (PostgresServer database = new PostgresServer(data);
+        try (PostgresServer database = PostgresServer.durable(data, "127.0.0.1");
                 Deployment deployment = new Deployment(directory, database.url());
                 Playwright playwright = Playwright.create(
                         new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
