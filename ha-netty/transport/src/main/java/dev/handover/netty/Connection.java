@@ -472,6 +472,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
         cancelTimer();
         phase = Phase.STANDING;
         decoder.limit(hub.options().maxFrameBytes());
+        ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
+        if (tls != null) {
+            channel.pipeline().addAfter(tls.name(), null, new SlicedWrites(channel));
+        }
         lastTickNanos = System.nanoTime();
         lastHeardNanos = lastTickNanos;
         scheduleTick();
