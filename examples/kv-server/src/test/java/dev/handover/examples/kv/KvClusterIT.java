@@ -187,7 +187,15 @@ class KvClusterIT {
         byte[] two = new byte[KvStateMachine.MAX_VALUE_BYTES];
         new Random(1).nextBytes(one);
         new Random(2).nextBytes(two);
-        try (KvCluster cluster = KvCluster.in(directory).nodes(2).start()) {
+        // Only the second compiler uses the processor's AES. With the first alone, TLS handles about 30 MB/s.
+        String[] optimizedCipher = {
+            "-Xmx256m",
+            "-XX:+ExitOnOutOfMemoryError",
+            "-XX:CompileCommand=quiet",
+            "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.01"
+        };
+        try (KvCluster cluster =
+                KvCluster.in(directory).nodes(2).jvmOptions(optimizedCipher).start()) {
             KvNode leader = cluster.leader();
             KvNode other = cluster.nodes().stream()
                     .filter(node -> node != leader)
