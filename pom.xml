@@ -177,6 +177,16 @@
       </dependency>
       <dependency>
         <groupId>dev.handover</groupId>
+        <artifactId>ha-replication-jobs</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.handover</groupId>
+        <artifactId>ha-replication-recover</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.handover</groupId>
         <artifactId>ha-replication-shared</artifactId>
         <version>${project.version}</version>
       </dependency>

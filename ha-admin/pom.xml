@@ -34,6 +34,10 @@
     </dependency>
     <dependency>
       <groupId>dev.handover</groupId>
+      <artifactId>ha-replication-recover</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.handover</groupId>
       <artifactId>ha-netty</artifactId>
     </dependency>
     <dependency>

@@ -21,6 +21,8 @@
     <module>archive</module>
     <module>node</module>
     <module>testkit</module>
+    <module>jobs</module>
+    <module>recover</module>
     <module>shared</module>
     <module>services</module>
     <module>operations</module>

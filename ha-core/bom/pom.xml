@@ -79,6 +79,11 @@
       </dependency>
       <dependency>
         <groupId>dev.handover</groupId>
+        <artifactId>ha-replication-jobs</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.handover</groupId>
         <artifactId>ha-replication-shared</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -20,6 +20,10 @@
   </properties>
 
   <dependencies>
+    <dependency> <!-- unused here; applications get their jobs with this artifact -->
+      <groupId>dev.handover</groupId>
+      <artifactId>ha-replication-jobs</artifactId>
+    </dependency>
     <dependency>
       <groupId>dev.handover</groupId>
       <artifactId>ha-replication-shared</artifactId>

@@ -29,6 +29,10 @@
     </dependency>
     <dependency>
       <groupId>dev.handover</groupId>
+      <artifactId>ha-replication-jobs</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.handover</groupId>
       <artifactId>ha-replication-archive</artifactId>
     </dependency>
     <dependency>
@@ -46,6 +50,11 @@
     <dependency>
       <groupId>dev.handover</groupId>
       <artifactId>ha-replication-operations</artifactId>
+    </dependency>
+    <dependency> <!-- for the rules of AllModulesTest -->
+      <groupId>dev.handover</groupId>
+      <artifactId>ha-replication-recover</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency> <!-- only to be built first; see the classifier testkit below -->
       <groupId>dev.handover</groupId>

@@ -11,7 +11,7 @@
 
   <artifactId>ha-replication-node</artifactId>
   <name>Handover node</name>
-  <description>The node that applications use: HaNode, ReplicatedLog, StateMachine, and scheduled jobs.</description>
+  <description>The node that applications use: HaNode, ReplicatedLog and StateMachine.</description>
 
   <properties>
     <handover.module>dev.handover.replication</handover.module>
@@ -35,10 +35,6 @@
     <dependency>
       <groupId>dev.handover</groupId>
       <artifactId>ha-replication-continuity</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.cronutils</groupId>
-      <artifactId>cron-utils</artifactId>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>

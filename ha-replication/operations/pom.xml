@@ -26,6 +26,10 @@
     </dependency>
     <dependency>
       <groupId>dev.handover</groupId>
+      <artifactId>ha-replication-jobs</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.handover</groupId>
       <artifactId>ha-replication-shared</artifactId>
     </dependency>
     <dependency>

@@ -25,6 +25,10 @@
       <artifactId>ha-replication-node</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.handover</groupId>
+      <artifactId>ha-replication-jobs</artifactId>
+    </dependency>
+    <dependency>
       <!-- unused here; this artifact had the shared state in earlier releases -->
       <groupId>dev.handover</groupId>
       <artifactId>ha-replication-shared</artifactId>

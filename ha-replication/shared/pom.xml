@@ -77,6 +77,11 @@
       <dependencies>
         <dependency>
           <groupId>dev.handover</groupId>
+          <artifactId>ha-replication-jobs</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.handover</groupId>
           <artifactId>ha-replication-testkit</artifactId>
           <scope>test</scope>
         </dependency>

@@ -22,6 +22,16 @@
   <dependencies>
     <dependency>
       <groupId>dev.handover</groupId>
+      <artifactId>ha-replication-jobs</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.handover</groupId>
+      <artifactId>ha-replication-recover</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.handover</groupId>
       <artifactId>ha-replication-services</artifactId>
       <scope>test</scope>
     </dependency>

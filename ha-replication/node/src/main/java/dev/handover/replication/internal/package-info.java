@@ -29,7 +29,6 @@
  *   <li>{@code writethrough}: commits that wait for the database
  *   <li>{@code elections}: the record that keeps the notices and marks of all elections
  *   <li>{@code disposable}: the store lease and the restart of groups whose nodes have no lasting data
- *   <li>{@code recover}: what {@code ha-admin} does with the directories of stopped nodes after a disaster
  * </ol>
  */
 @NullMarked
