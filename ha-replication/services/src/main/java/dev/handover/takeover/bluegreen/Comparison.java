@@ -75,7 +75,7 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
     /** Returns the worst guard whose fallbacks have replaced the old version's results. */
     private Difference fallbacks(Signals fresh) {
         if (reports(current.from()).allMatch(report -> report.vitals().guards() == null)) {
-            return Difference.NONE;
+            return Difference.NONE; // no old instance has reported a baseline
         }
         Map<String, GuardCalls> old = guards(current.from(), GuardCalls.Report::before);
         Map<String, GuardCalls> meanwhile = guards(current.from(), GuardCalls.Report::since);

@@ -92,7 +92,7 @@ record InstanceReport(
      * @param refuses whether the application takes no requests
      * @param overdue operations that hang in the new version, or that were slow in the old one before the switch
      * @param breakers the lengths of the {@link BreakerEpisodes}: in the new version now, in the old one at the switch
-     * @param guards the calls of each guard; null if the instance counts no fallbacks
+     * @param guards the calls of each guard; null unless the instance takes part in a comparison
      */
     record Vitals(
             String unfit,
@@ -238,8 +238,7 @@ record InstanceReport(
         fields.put("notReady", standby().notReady())
                 .put("drained", standby().drained())
                 .put("wasLive", standby().wasLive());
-        // Preview 12 judges only by thresholds if a report of the bake time lacks the signals, even empty ones.
-        if (since != null || !signals().equals(Signals.NONE)) {
+        if (!signals().equals(Signals.NONE)) {
             signals().encode(fields);
         }
         finishing().encode(fields);

@@ -187,7 +187,7 @@ record Signals(
                             "|",
                             old.minute.encode(),
                             old.latest.encode(),
-                            "0", // unused, but preview 12 expects five parts
+                            "0", // unused, but stored records and the last release have five parts
                             since(name).encode(),
                             name));
         }

@@ -163,8 +163,8 @@ class GuardCallsTest {
     }
 
     @Test
-    void shouldNotCompareWithAVersionThatCountsNoFallbacks() {
-        played.oldCountsFallbacks = false;
+    void shouldNotCompareWithoutABaselineOfTheOldVersion() {
+        played.oldReportsGuards = false;
 
         assertThat(play(second -> FALLS_BACK).verdict()).isEqualTo(Verdict.PASS);
         assertThat(played.second).isEqualTo(60);

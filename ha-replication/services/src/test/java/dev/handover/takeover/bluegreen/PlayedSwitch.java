@@ -37,7 +37,7 @@ final class PlayedSwitch {
     /** The calls that the old version still makes in each second of the bake time. */
     IntFunction<Map<String, GuardCounts>> oldGuardCalls = at -> Map.of();
 
-    boolean oldCountsFallbacks = true;
+    boolean oldReportsGuards = true;
     List<String> ignored = List.of();
     private final Guards oldGuards = new Guards();
     private final Guards freshGuards = new Guards();
@@ -150,6 +150,6 @@ final class PlayedSwitch {
                         monitor.signalsSinceMark(baseline, ignored),
                         monitor == old ? finishing : FinishingRuns.NONE,
                         breakers,
-                        monitor == fresh ? freshGuards.report() : oldCountsFallbacks ? oldGuards.report() : null));
+                        monitor == fresh ? freshGuards.report() : oldReportsGuards ? oldGuards.report() : null));
     }
 }

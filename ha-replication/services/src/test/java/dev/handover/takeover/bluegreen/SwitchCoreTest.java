@@ -475,13 +475,6 @@ class SwitchCoreTest {
     }
 
     @Test
-    void shouldReportEmptySignalsInTheBakeTimeBecausePreview12ExpectsThem() {
-        reach(BAKE);
-
-        assertThat(new String(reports.get(G2).encode(), UTF_8)).contains("signals.age=", "signals.variation=");
-    }
-
-    @Test
     void shouldReadWhatItWrites() {
         InstanceReport report = new InstanceReport(
                 G1,
