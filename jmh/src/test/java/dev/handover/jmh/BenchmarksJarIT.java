@@ -37,15 +37,15 @@ class BenchmarksJarIT {
 
     @Test
     void shouldWriteTheReleasedJson(@TempDir Path directory) {
-        String options = "cluster --systems handover --windows 8 --warm 1 --seconds 1 --take-overs 1 --wide 1";
+        String options = "cluster --systems handover --windows 8 --warm 1 --seconds 1 --reads 0,95 --kills 1";
 
-        java(directory, (options + " --growth 1 --json result.json").split(" ", -1));
+        java(directory, (options + " --json result.json").split(" ", -1));
 
         assertThat(directory.resolve("result.json"))
                 .content()
                 .containsPattern("ops_per_second\": [1-9]")
                 .contains("p999_us", "max_us", "server_cpu_us_per_op", "client_cpu_us_per_op", "gap_median_ms")
-                .contains("three_forces_us", "group_commit_per_second", "\"reads\": 95", "\"misbehaved\": []");
+                .contains("three_forces_us", "records_per_second", "\"reads\": 95", "\"misbehaved\": []");
     }
 
     @Test

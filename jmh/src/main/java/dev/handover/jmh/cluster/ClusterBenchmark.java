@@ -5,7 +5,6 @@ import dev.handover.jmh.process.Directories;
 import dev.handover.jmh.turns.Figure;
 import dev.handover.jmh.turns.Report;
 import dev.handover.jmh.turns.Results;
-import dev.handover.jmh.turns.Schedule;
 import dev.handover.jmh.turns.Turns;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,11 +25,11 @@ public final class ClusterBenchmark {
     private final Options options;
     private final Path directory;
     private final Report report;
-    private final ResultFiles files;
+    private final ResultFile resultFile;
 
     private ClusterBenchmark(List<String> arguments) throws IOException {
         options = Options.parse(arguments);
-        files = new ResultFiles(options, arguments);
+        resultFile = new ResultFile(options, arguments);
         directory = Directories.createIn(options.directory());
         report = Report.begin("Replicated logs", "cluster", arguments, options.schedule(), directory);
     }
@@ -65,7 +64,7 @@ public final class ClusterBenchmark {
             measure("");
         }
         reportSettings();
-        files.write(report.markdown());
+        resultFile.write();
         report.print(directory);
         Directories.delete(directory);
     }
@@ -76,49 +75,20 @@ public final class ClusterBenchmark {
                 .toList();
         if (options.schedule().rounds() > 0 && !logs.isEmpty()) {
             List<List<String>> limits = limits(); // before anything else runs
-            compare(logs, "load", zooKeeper, options.rows(), options.schedule());
+            compare(logs, zooKeeper);
             report.table("Limits of the machine", "", List.of("operation", "figure"), limits);
         }
         if (options.kills() > 0) {
             measureFailovers(zooKeeper);
         }
-        if (options.wideSeconds() > 0) {
-            Schedule schedule = options.schedule().lasting(options.wideSeconds());
-            if (!logs.isEmpty() && !options.wideRows().isEmpty()) {
-                compare(logs, "wide", zooKeeper, options.wideRows(), schedule);
-            }
-            compare(List.of(handover(2)), "pair", zooKeeper, options.rows(), schedule);
-        }
-        if (options.growthSeconds() > 0) {
-            for (int replicas : List.of(3, 1, 2, 5)) {
-                measureGrowth(handover(replicas));
-            }
-        }
     }
 
-    private static Participant handover(int replicas) {
-        return new Participant(Contenders.named(HandoverContender.NAME), replicas);
-    }
-
-    private void compare(List<Participant> all, String phase, String zooKeeper, List<Work> rows, Schedule schedule)
-            throws IOException, InterruptedException {
+    private void compare(List<Participant> all, String zooKeeper) throws InterruptedException {
         try (Turns<Work, RunningCluster> turns = new Turns<>(report)) {
-            start(turns, all, phase, zooKeeper, options.jvm());
-            Results results = turns.measure(rows, schedule);
+            start(turns, all, "load", zooKeeper, options.jvm());
+            Results results = turns.measure(options.rows(), options.schedule());
             reportLoad(results, all);
-            all.forEach(system -> rows.forEach(work -> files.load(results, system, work)));
-        }
-    }
-
-    private void measureGrowth(Participant system) throws IOException, InterruptedException {
-        List<Work> rows = Options.growthRows(system.replicas());
-        try (Turns<Work, RunningCluster> turns = new Turns<>(report)) {
-            start(turns, List.of(system), "growth", "", options.jvm());
-            Results results = turns.measure(rows, options.schedule().lasting(options.growthSeconds()));
-            reportLoad(results, List.of(system));
-            for (Work work : rows) {
-                files.growth(results, system, work, diskLimit(work));
-            }
+            all.forEach(system -> options.rows().forEach(work -> resultFile.load(results, system, work)));
         }
     }
 
@@ -151,7 +121,7 @@ public final class ClusterBenchmark {
         try (Turns<Work, RunningCluster> turns = new Turns<>(report)) {
             start(turns, options.participants(), "kills", zooKeeper, jvm);
             Results results = turns.failovers(titles, options.kills());
-            options.participants().forEach(system -> files.failovers(results, system, options.kills()));
+            options.participants().forEach(system -> resultFile.failovers(results, system, options.kills()));
             report.failovers(
                     results,
                     titles,
@@ -166,8 +136,8 @@ public final class ClusterBenchmark {
         List<List<String>> rows = new ArrayList<>();
         for (Work work : options.rows()) {
             if (work.reads() == 0) {
-                double records = diskLimit(work);
-                files.diskLimit(work, records);
+                double records = Limits.recordsPerSecond(directory, work.bytes(), work.window(), LIMIT_SECONDS);
+                resultFile.diskLimit(work, records);
                 rows.add(List.of(
                         "one file, with an fsync after each batch of " + work.window() + " × " + work.bytes() + " B",
                         String.format(Locale.ROOT, "%,.0f records/s", records)));
@@ -175,16 +145,12 @@ public final class ClusterBenchmark {
         }
         double syncs = Limits.threeForcesMicros(directory, LIMIT_SECONDS);
         double roundTrip = Limits.pingPongMicros(LIMIT_SECONDS);
-        files.latencyLimits(syncs, roundTrip);
+        resultFile.latencyLimits(syncs, roundTrip);
         rows.add(List.of(
                 "one block appended to each of three files at the same time, and synced",
                 String.format(Locale.ROOT, "%.0f µs", syncs)));
         rows.add(List.of("round trip over loopback", String.format(Locale.ROOT, "%.0f µs", roundTrip)));
         return rows;
-    }
-
-    private double diskLimit(Work work) throws IOException {
-        return Limits.recordsPerSecond(directory, work.bytes(), work.window(), LIMIT_SECONDS);
     }
 
     private void reportSettings() {

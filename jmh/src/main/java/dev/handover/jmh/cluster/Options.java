@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The options of the command {@code cluster}. */
 record Options(
@@ -17,10 +16,7 @@ record Options(
         List<String> jvm,
         List<String> killJvm,
         Path directory,
-        Optional<Path> json,
-        Optional<Path> docs,
-        int wideSeconds,
-        int growthSeconds) {
+        Optional<Path> json) {
     /**
      * JVM option for failovers. With the full JIT compiler, a process would still be compiling a few seconds after its
      * start, and again when it leads for the first time.
@@ -50,12 +46,6 @@ record Options(
               --kill-jvm s     further ones for the kills, which use new processes            (-XX:TieredStopAtLevel=1)
               --directory d    for data and logs, which are kept if the run fails             (target/cluster)
               --json f         also writes the medians to this file
-
-            Deprecated:
-              --take-overs n, --take-over-jvm s, handover-voters    use --kills, --kill-jvm and handover
-              --wide n         also 1 KiB, reads, and Handover with two replicas, for n seconds in each row
-              --growth n       also Handover with 17 sizes, windows and numbers of replicas, for n seconds each
-              --docs d         also writes the tables into d/performance.md, whose other text stays
             """;
 
     static Options parse(List<String> arguments) {
@@ -64,14 +54,13 @@ record Options(
                 participants(line),
                 rows(line),
                 schedule(line),
-                line.number("--kills", line.number("--take-overs", 0, 0, 1000), 0, 1000),
+                line.number("--kills", 0, 0, 1000),
                 line.words("--jvm", ""),
-                line.words("--kill-jvm", line.text("--take-over-jvm", QUICK_COMPILER)),
+                line.words("--kill-jvm", QUICK_COMPILER),
                 Path.of(line.text("--directory", "target/cluster")),
-                path(line, "--json"),
-                path(line, "--docs"),
-                line.number("--wide", 0, 0, 600),
-                line.number("--growth", 0, 0, 600));
+                Optional.of(line.text("--json", ""))
+                        .filter(text -> !text.isEmpty())
+                        .map(Path::of));
         line.checkAllTaken();
         return options;
     }
@@ -82,42 +71,9 @@ record Options(
         return seconds == 0 ? schedule : schedule.lasting(seconds);
     }
 
-    private static Optional<Path> path(CommandLine line, String option) {
-        return Optional.of(line.text(option, ""))
-                .filter(text -> !text.isEmpty())
-                .map(Path::of);
-    }
-
-    /** Returns the further rows of {@code --wide}. */
-    List<Work> wideRows() {
-        int bytes = rows.get(0).bytes();
-        return rows.stream()
-                .filter(row -> row.window() > 1)
-                .flatMap(row -> Stream.of(
-                        new Work(row.window(), 1024, row.reads()),
-                        new Work(row.window(), bytes, 95),
-                        new Work(row.window(), bytes, 100)))
-                .distinct()
-                .toList();
-    }
-
-    /** Returns the rows of {@code --growth}. At most 32 MiB are in flight, because a node refuses more. */
-    static List<Work> growthRows(int replicas) {
-        if (replicas != Participant.USUAL_REPLICAS) {
-            return List.of(new Work(64, 256, 0), new Work(1024, 256, 0));
-        }
-        return Stream.concat(
-                        Stream.of(64, 256, 1024, 16_384, 1 << 20)
-                                .map(bytes -> new Work(Math.min(64, (32 << 20) / bytes), bytes, 0)),
-                        Stream.of(1, 4, 16, 256, 1024, 4096).map(window -> new Work(window, 256, 0)))
-                .toList();
-    }
-
     private static List<Participant> participants(CommandLine line) {
         List<Integer> replicas = line.numbers("--replicas", Integer.toString(Participant.USUAL_REPLICAS), 1, 7);
         return line.list("--systems", "handover,aeron,sofajraft,jgroups-raft,ratis").stream()
-                .map(name -> name.equals("handover-voters") ? HandoverContender.NAME : name)
-                .distinct()
                 .map(Contenders::named)
                 .flatMap(contender -> replicas.stream().map(count -> new Participant(contender, count)))
                 .toList();

@@ -22,20 +22,15 @@ class OptionsTest {
     }
 
     @Test
-    void shouldAcceptTheOptionsOfEveryRelease() {
-        String line = "--systems handover-voters --windows 1,64 --sizes 256 --seconds 3 --warm 1 --replicas 3 --reads 0"
-                + " --take-overs 1000 --take-over-jvm -Xint --growth 2 --wide 4 --directory d --json r.json --docs docs"
-                + " --slice 400";
+    void shouldTakeTheLengthTheKillsAndTheFile() {
+        String line = "--systems handover --seconds 3 --slice 400 --kills 1000 --json r.json";
 
         Options options = Options.parse(List.of(line.split(" ")));
 
         assertThat(options.participants()).extracting(Participant::title).containsExactly("Handover");
         assertThat(options.schedule().rounds()).isEqualTo(8);
         assertThat(options.kills()).isEqualTo(1000);
-        assertThat(options.killJvm()).containsExactly("-Xint");
         assertThat(options.json()).contains(Path.of("r.json"));
-        assertThat(options.wideRows())
-                .containsExactly(new Work(64, 1024, 0), new Work(64, 256, 95), new Work(64, 256, 100));
     }
 
     @Test

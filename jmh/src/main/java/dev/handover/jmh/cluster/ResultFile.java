@@ -18,12 +18,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.DoubleStream;
-import java.util.stream.Stream;
 
-/** The files of the options {@code --json} and {@code --docs}. The JSON's field names are released. */
-final class ResultFiles {
-    private static final String BEGIN = "<!-- begin: written by the benchmark -->\n";
-    private static final String END = "<!-- end: written by the benchmark -->\n";
+/** The file of the option {@code --json}. Its field names are released. */
+final class ResultFile {
     private static final Map<Figure, String> MEDIANS = new TreeMap<>(Map.of(
             Figure.PER_SECOND, "ops_per_second",
             Figure.P50, "p50_us",
@@ -34,26 +31,25 @@ final class ResultFiles {
             Figure.CLIENT_PROCESSOR, "client_cpu_us_per_op"));
 
     private final Optional<Path> jsonFile;
-    private final Optional<Path> pageFile;
     private final JsonObject json = new JsonObject();
     private final Set<String> misbehaved = new TreeSet<>();
 
-    /** Creates missing files, so that a wrong path fails before the measurement. */
-    ResultFiles(Options options, List<String> arguments) throws IOException {
+    /** Creates the file if it is missing, so that a wrong path fails before the measurement. */
+    ResultFile(Options options, List<String> arguments) throws IOException {
         jsonFile = options.json();
-        pageFile = options.docs().map(directory -> directory.resolve("performance.md"));
-        for (Path file : Stream.concat(jsonFile.stream(), pageFile.stream()).toList()) {
+        if (jsonFile.isPresent()) {
+            Path file = jsonFile.get();
             try {
                 Files.createDirectories(file.toAbsolutePath().resolveSibling(""));
                 Files.writeString(file, "", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             } catch (IOException e) {
-                throw new IOException("cannot write " + file + "; give --json or --docs another path", e);
+                throw new IOException("cannot write " + file + "; give --json another path", e);
             }
         }
         json.addProperty("command", "java -jar jmh/target/benchmarks.jar cluster " + String.join(" ", arguments));
         json.addProperty("java", System.getProperty("java.version"));
         json.addProperty("cores", Runtime.getRuntime().availableProcessors());
-        for (String list : List.of("group_commit", "rows", "growth", "take_overs", "misbehaved")) {
+        for (String list : List.of("group_commit", "rows", "take_overs", "misbehaved")) {
             json.add(list, new JsonArray());
         }
     }
@@ -71,14 +67,6 @@ final class ResultFiles {
     }
 
     void load(Results results, Participant system, Work work) {
-        load("rows", results, system, work);
-    }
-
-    void growth(Results results, Participant system, Work work, double diskLimit) {
-        load("growth", results, system, work).ifPresent(row -> row.addProperty("group_commit_per_second", diskLimit));
-    }
-
-    private Optional<JsonObject> load(String list, Results results, Participant system, Work work) {
         Function<Figure, DoubleStream> values = figure -> results.values(work.toString(), system.title(), figure);
         long errors = (long) values.apply(Figure.ERRORS).sum();
         boolean measured = values.apply(Figure.PER_SECOND).findAny().isPresent();
@@ -86,9 +74,9 @@ final class ResultFiles {
             misbehaved.add(system.contender().name());
         }
         if (!measured) {
-            return Optional.empty();
+            return;
         }
-        JsonObject row = addTo(list);
+        JsonObject row = addTo("rows");
         row.addProperty("system", system.contender().name());
         row.addProperty("replicas", system.replicas());
         row.addProperty("window", work.window());
@@ -99,7 +87,6 @@ final class ResultFiles {
                 .ifPresent(median -> row.addProperty(name, median)));
         values.apply(Figure.MAX).max().ifPresent(max -> row.addProperty("max_us", max));
         row.addProperty("errors", errors);
-        return Optional.of(row);
     }
 
     void failovers(Results results, Participant system, int kills) {
@@ -127,23 +114,12 @@ final class ResultFiles {
         return row;
     }
 
-    /** Writes the files. The page keeps all text outside its marked part. */
-    void write(String markdown) throws IOException {
+    void write() throws IOException {
         if (jsonFile.isPresent()) {
             misbehaved.forEach(json.getAsJsonArray("misbehaved")::add);
             Files.writeString(
                     jsonFile.get(),
                     new GsonBuilder().setPrettyPrinting().create().toJson(json) + "\n");
-        }
-        if (pageFile.isPresent()) {
-            String page = Files.readString(pageFile.get());
-            int begin = page.indexOf(BEGIN);
-            int end = page.indexOf(END, begin);
-            Files.writeString(
-                    pageFile.get(),
-                    begin < 0 || end < 0
-                            ? page + BEGIN + markdown + END
-                            : page.substring(0, begin) + BEGIN + markdown + page.substring(end));
         }
     }
 }
