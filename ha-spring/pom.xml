@@ -11,7 +11,7 @@
 
   <artifactId>ha-spring</artifactId>
   <name>Handover Spring Boot starter with ZooKeeper</name>
-  <description>Handover for Spring Boot on ZooKeeper: the starter, the auto-configuration of Curator, and @HandoverTest.</description>
+  <description>Handover for Spring Boot on ZooKeeper: the starter, and the auto-configuration of Curator.</description>
 
   <properties>
     <handover.test.jvms>2</handover.test.jvms>
@@ -43,11 +43,13 @@
     </dependency>
     <dependency>
       <groupId>dev.handover</groupId>
-      <artifactId>ha-spring-boot-starter-test</artifactId>
+      <artifactId>ha-election</artifactId>
     </dependency>
+    <!-- Not in the profile tests, so that "-pl ha-spring -am" installs and releases it also without tests. -->
     <dependency>
       <groupId>dev.handover</groupId>
-      <artifactId>ha-election</artifactId>
+      <artifactId>ha-spring-boot-starter-test</artifactId>
+      <scope>test</scope>
     </dependency>
     <!-- Tests of whole applications need the libraries that are optional in the starter. -->
     <dependency>
@@ -160,6 +162,34 @@
                   <Automatic-Module-Name>dev.handover.spring.all</Automatic-Module-Name>
                 </manifestEntries>
               </archive>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>no-test-code</id>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <bannedDependencies>
+                  <excludes>
+                    <exclude>*:*test*</exclude>
+                    <exclude>*:*:*:*:*:tests</exclude>
+                    <exclude>*:*:*:*:*:testkit</exclude>
+                    <exclude>org.junit*</exclude>
+                  </excludes>
+                  <includes>
+                    <include>*:*:*:*:test</include>
+                  </includes>
+                  <message>Applications run ha-spring in production, so it must bring no test code. Give the dependency the scope test.</message>
+                </bannedDependencies>
+              </rules>
             </configuration>
           </execution>
         </executions>

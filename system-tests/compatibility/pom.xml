@@ -24,6 +24,11 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency> <!-- its types are API, too -->
+      <groupId>dev.handover</groupId>
+      <artifactId>ha-spring-boot-starter-test</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>dev.handover</groupId>
       <artifactId>ha-admin</artifactId>
