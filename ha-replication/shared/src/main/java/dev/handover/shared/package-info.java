@@ -60,7 +60,7 @@
  * `SharedMachine` applies `Request`s to a `SharedContent`, which is immutable, so that readers, snapshots and listeners
  * never delay commands. `LockTable` and `LimitTable` are parts of it. `Trie` is the map in it, with the `KeyHash` of
  * its process. `SharedClient` sends requests and waits for answers. The machine has the `Environment` of its node, and
- * all other parts get it there. `LevelGate` holds back the requests that preview 3 cannot read until the group has
+ * all other parts get it there. `LevelGate` holds back the newer kinds of requests until the group has
  * their feature level. Maps: `Updates` runs `compute` and `replace`. Each `UpdateCall` waits in a `KeyQueue`, and those
  * that wait together become one `UpdateChain`. `ChangeNotifier` calls a listener, `SteadyClock` measures times to live,
  * and `ExpiryScheduler` removes entries that are due. `MapCodec` converts keys and values. A `SharedTransaction`,

@@ -120,7 +120,7 @@ record Options(
                                       noticed at once. Too short: pauses cost take-overs
               --min-in-sync N         writes are refused while fewer replicas are in sync; default 1
               --spare 0|1             1: of three or more replicas, a write does not wait for the slowest; 0: it waits for all;
-                                      default 1, and 0 for data from an earlier preview
+                                      default 1
               --replicas N            only this many nodes are in sync, and the others stand by; default: no limit
               --other-site LIST       all nodes of another site, with their --peer addresses, written as --voters; on both sites
               --second-site yes|no    yes: this site begins by copying the group from the other one; default no

@@ -65,7 +65,7 @@ import org.springframework.util.unit.DataSize;
  *     raised to it, but never lowered. Default: 1.
  * @param spare Number of in-sync replicas that a write does not wait for, in groups of three and more: 0 or 1. See
  *     docs/operations/deploy.md#a-slow-or-failed-follower. Disposable instances always have 0. Default: 1, but 0
- *     with handover.max-feature-level and for groups that preview 1 or 2 has created.
+ *     with handover.max-feature-level.
  * @param replicas Number of in-sync replicas of each group. The other instances stand by. See
  *     docs/operations/upgrades.md#standbys. Default: no limit, but 3 for instances without a data directory.
  * @param enabled Whether Handover is switched on.
