@@ -51,6 +51,9 @@ public final class PrivateDirectories {
             int mode = hasModes(directory) ? (Integer) Files.getAttribute(directory, MODE) : 0;
             if ((mode & OTHERS) != 0 && (mode & unless) == 0) {
                 Files.setAttribute(directory, MODE, mode & PERMISSIONS & ~OTHERS);
+                if (((Integer) Files.getAttribute(directory, MODE) & OTHERS) != 0) { // as on an SMB share
+                    throw new IOException("its volume ignores changes of permissions");
+                }
             } else if ((mode & unless) != 0 && !WARNED_OF_SHARED.getAndSet(true)) {
                 LOG.warn(
                         "Every user may read and change {}. Give the users of all nodes a common group, and run"
