@@ -24,6 +24,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.UUID;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.h2.tools.Server;
@@ -67,15 +68,32 @@ class CommitSafetyIT {
         }
     }
 
+    @Test
+    void shouldTrustAPostgresWhoseCommitsWaitForTheStorageOfNeon() throws Exception {
+        try (PostgresServer server = new PostgresServer(directory)) {
+            DataSource plain = postgres(server.url());
+            DataSource neon = postgres(server.url() + "&options=-c%20neon.safekeepers=127.0.0.1");
+            assertThat(unsafeSetting(neon)).as("no commit waits").isEqualTo("fsync");
+
+            server.execute("ALTER SYSTEM SET synchronous_standby_names = 'walproposer'");
+            server.stop();
+            server.start();
+
+            assertThat(unsafeSetting(neon)).isNull();
+            assertThat(unsafeSetting(plain)).as("an ordinary standby").isEqualTo("fsync");
+        }
+    }
+
     private static DataSource postgres(String url) {
         PGSimpleDataSource source = new PGSimpleDataSource();
         source.setURL(url);
         return source;
     }
 
-    /** Opens several connections of one store to the PostgreSQL at this URL. */
+    /** Opens several connections of one store to the PostgreSQL at this URL, or to this file of H2. */
     public static void main(String[] arguments) throws Exception {
-        try (DatabaseStore store = new DatabaseStore(postgres(arguments[0]), "shop")) {
+        DataSource source = arguments[0].startsWith("jdbc:") ? postgres(arguments[0]) : h2(arguments[0]);
+        try (DatabaseStore store = new DatabaseStore(source, "shop")) {
             Await.get(store.groups());
             DatabaseRegisters.of(store)
                     .source()
@@ -96,6 +114,10 @@ class CommitSafetyIT {
         try (Child running = server.with("--log-bin=binlog").start()) {
             running.awaitLine("mariadbd: ready for connections");
             checkInnoDb(source, source);
+            checkSemiSync(source, source, "rpl_semi_sync_master_", "slave");
+            assertThat(unsafeSetting(new MariaDbDataSource(
+                            "jdbc:mariadb://127.0.0.1:" + port + "/test?sessionVariables=sql_log_bin=0")))
+                    .isEqualTo("sql_log_bin");
         }
     }
 
@@ -107,7 +129,12 @@ class CommitSafetyIT {
             running.awaitLine("mysqld: " + MySql.READY);
             DataSource root = mySql("mysql?user=root");
             execute(root, "CREATE DATABASE shop", "CREATE USER shop", "GRANT ALL ON shop.* TO shop");
-            checkInnoDb(root, mySql("shop?user=shop"));
+            DataSource user = mySql("shop?user=shop");
+            checkInnoDb(root, user);
+            execute(root, "INSTALL PLUGIN rpl_semi_sync_source SONAME 'semisync_source.so'");
+            checkSemiSync(root, user, "rpl_semi_sync_source_", "replica");
+            execute(root, "INSTALL PLUGIN group_replication SONAME 'group_replication.so'");
+            checkGroupReplication(root, user);
         }
     }
 
@@ -121,9 +148,41 @@ class CommitSafetyIT {
         for (int flush = 0; flush <= 2; flush++) {
             for (int binlog = 0; binlog <= 2; binlog++) {
                 execute(administrator, "SET GLOBAL " + FLUSH + " = " + flush + ", GLOBAL sync_binlog = " + binlog);
-                assertThat(unsafeSetting(source)).isEqualTo(flush != 1 ? FLUSH : binlog != 1 ? "sync_binlog" : null);
+                String ofBinlog = binlog != 1 ? "sync_binlog" : null;
+                assertThat(unsafeSetting(source))
+                        .isEqualTo(flush == 1 ? ofBinlog : ofBinlog == null ? FLUSH : FLUSH + ", " + ofBinlog);
             }
         }
+        execute(administrator, "SET GLOBAL " + FLUSH + " = 1, GLOBAL sync_binlog = 1");
+    }
+
+    private static void checkSemiSync(DataSource administrator, DataSource source, String prefix, String replica)
+            throws Exception {
+        String set = "SET GLOBAL " + prefix;
+        String noReplica = "wait_no_" + replica;
+        execute(administrator, set + "wait_point = AFTER_COMMIT", set + noReplica + " = OFF");
+        assertThat(unsafeSetting(source)).as("it is switched off").isNull();
+
+        execute(administrator, set + "enabled = ON");
+        assertThat(unsafeSetting(source))
+                .isEqualTo(prefix + "wait_point, " + prefix + "timeout, " + prefix + noReplica);
+        execute(administrator, set + "wait_point = AFTER_SYNC", set + noReplica + " = ON", set + "timeout = 3599999");
+        assertThat(unsafeSetting(source)).isEqualTo(prefix + "timeout");
+        execute(administrator, set + "timeout = 3600000");
+        assertThat(unsafeSetting(source)).isNull();
+        execute(administrator, set + "enabled = OFF");
+    }
+
+    private static void checkGroupReplication(DataSource administrator, DataSource source) throws Exception {
+        String set = "SET GLOBAL group_replication_";
+        execute(administrator, set + "consistency = EVENTUAL", set + "single_primary_mode = OFF");
+        assertThat(unsafeSetting(source)).as("there is no group").isNull();
+
+        execute(administrator, set + "group_name = '" + new UUID(1, 1) + "'");
+        assertThat(unsafeSetting(source))
+                .isEqualTo("group_replication_consistency, group_replication_single_primary_mode");
+        execute(administrator, set + "consistency = BEFORE_ON_PRIMARY_FAILOVER", set + "single_primary_mode = ON");
+        assertThat(unsafeSetting(source)).isNull();
     }
 
     /** Refuses {@code SHOW}, as a proxy with a list of allowed statements does. */
@@ -184,6 +243,13 @@ class CommitSafetyIT {
                 execute(file, "SHUTDOWN IMMEDIATELY");
             }
         }
+    }
+
+    @Test
+    void shouldSayOnceThatItChangesTheWholeFileOfH2() {
+        Program program = Program.java(CommitSafetyIT.class).with(directory + "/shop");
+
+        assertThat(program.succeed()).containsOnlyOnce("WRITE_DELAY=0");
     }
 
     @Test

@@ -2,6 +2,8 @@ package dev.handover.replication.database.internal;
 
 import java.sql.SQLException;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,17 +14,55 @@ final class CommitSafety {
     private static final String SEE = "See docs/operations/database.md#which-set-ups-are-safe";
     private static final String INNODB_FLUSH = "innodb_flush_log_at_trx_commit";
 
-    /** Selects the names of the variables that matter with their present values. Each product lacks some of them. */
-    private static final String MYSQL_FINDINGS = "SHOW VARIABLES"
-            + " WHERE (Variable_name IN ('wsrep_on', 'log_bin') AND Value = 'ON')"
-            + " OR (Variable_name = 'wsrep_provider' AND Value NOT IN ('', 'none'))"
-            + " OR (Variable_name = '" + INNODB_FLUSH + "' AND Value IN ('0', '2'))"
+    /** Neon does not sync itself. Its commits wait for storage servers, which it presents as a synchronous standby. */
+    private static final String POSTGRESQL_SYNCS = "SELECT 1 WHERE current_setting('fsync') = 'on'"
+            + " OR (current_setting('neon.safekeepers', true) <> ''"
+            + " AND current_setting('synchronous_standby_names') = 'walproposer')";
+
+    /**
+     * A variable of MySQL or MariaDB.
+     *
+     * @param isUnsafe the condition on its {@code Value}
+     * @param feature the variable that must be switched on for it to matter; null if it always does
+     */
+    private record Variable(String name, String safeValue, String isUnsafe, @Nullable String feature) {}
+
+    /** Each product lacks some of them. MySQL has two plugins for semi-synchronous replicas, with other names. */
+    private static final List<Variable> VARIABLES = Stream.concat(
+                    Stream.of(
+                            new Variable(INNODB_FLUSH, "1", "IN ('0', '2')", null),
+                            new Variable("sync_binlog", "1", "<> '1'", "log_bin"),
+                            new Variable("sql_log_bin", "ON", "= 'OFF'", "log_bin"),
+                            ofGroup("consistency", "BEFORE_ON_PRIMARY_FAILOVER", "= 'EVENTUAL'"),
+                            ofGroup("single_primary_mode", "ON", "= 'OFF'")),
+                    Stream.concat(
+                            ofSemiSync("rpl_semi_sync_source_", "replica"),
+                            ofSemiSync("rpl_semi_sync_master_", "slave")))
+            .toList();
+
+    /** Selects the names of the unsafe variables, and of the features that are switched on. */
+    private static final String MYSQL_FINDINGS = "SHOW VARIABLES WHERE (Variable_name IN ('wsrep_on', 'wsrep_provider',"
+            + " 'log_bin', 'group_replication_group_name', 'rpl_semi_sync_source_enabled',"
+            + " 'rpl_semi_sync_master_enabled') AND Value NOT IN ('', 'none', 'OFF'))"
             + " OR (Variable_name = 'binlog_format' AND Value = 'STATEMENT')"
-            + " OR (Variable_name = 'sync_binlog' AND Value <> '1')";
+            + VARIABLES.stream()
+                    .map(one -> " OR (Variable_name = '" + one.name + "' AND Value " + one.isUnsafe + ")")
+                    .collect(Collectors.joining());
 
     private volatile @Nullable String unsafeSetting;
 
-    /** Returns the setting with which the last connection's server can lose commits; null if none is known. */
+    private static Variable ofGroup(String name, String safeValue, String isUnsafe) {
+        return new Variable("group_replication_" + name, safeValue, isUnsafe, "group_replication_group_name");
+    }
+
+    private static Stream<Variable> ofSemiSync(String prefix, String replica) {
+        return Stream.of(
+                new Variable(prefix + "wait_point", "AFTER_SYNC", "= 'AFTER_COMMIT'", prefix + "enabled"),
+                new Variable(prefix + "timeout", "3600000 or more", "< 3600000", prefix + "enabled"),
+                new Variable(prefix + "wait_no_" + replica, "ON", "= 'OFF'", prefix + "enabled"));
+    }
+
+    /** Returns the names of the settings with which the last connection's server can lose commits; null for none. */
     @Nullable
     String unsafeSetting() {
         return unsafeSetting;
@@ -30,29 +70,32 @@ final class CommitSafety {
 
     /** Sets what a connection can set, warns once of what it cannot, and refuses Galera. Any thread. */
     void check(JdbcConnection connection) throws SQLException, DatabaseException {
-        String found =
+        remember(
                 switch (connection.dialect()) {
-                    case POSTGRESQL ->
-                        connection.text("SELECT current_setting('fsync')").equals("on") ? null : "fsync";
+                    case POSTGRESQL -> connection.text(POSTGRESQL_SYNCS).isEmpty() ? List.of("fsync=on") : List.of();
                     case MARIADB, MYSQL -> ofMySql(connection);
-                    case H2 -> endWriteDelay(connection) || writeDelays(connection) == 0 ? null : "WRITE_DELAY";
-                };
-        remember(found, connection.dialect());
+                    case H2 ->
+                        endWriteDelay(connection) || writeDelays(connection) == 0
+                                ? List.of()
+                                : List.of("WRITE_DELAY=0");
+                });
     }
 
-    private synchronized void remember(@Nullable String found, Dialect dialect) {
-        if (found != null && !found.equals(unsafeSetting)) {
+    /** @param missing the settings that the server should have, each as {@code name=value} */
+    private synchronized void remember(List<String> missing) {
+        String wanted = String.join(", ", missing);
+        String names = missing.isEmpty() ? null : wanted.replaceAll("=[^,]*", "");
+        if (names != null && !names.equals(unsafeSetting)) {
             JdbcConnection.LOG.warn(
-                    "The database does not confirm that it has {}={}. Without that, its crash can lose acknowledged"
-                            + " writes and let two nodes lead. Have its administrator set it. {}",
-                    found,
-                    dialect == Dialect.POSTGRESQL ? "on" : dialect == Dialect.H2 ? "0" : "1",
+                    "The database does not confirm that it has {}. Without that, its crash or failover can lose"
+                            + " acknowledged writes and let two nodes lead. Have its administrator set it. {}",
+                    wanted,
                     SEE);
         }
-        unsafeSetting = found;
+        unsafeSetting = names;
     }
 
-    private static @Nullable String ofMySql(JdbcConnection connection) throws SQLException, DatabaseException {
+    private static List<String> ofMySql(JdbcConnection connection) throws SQLException, DatabaseException {
         List<String> findings;
         try {
             findings = connection.texts(MYSQL_FINDINGS);
@@ -61,7 +104,7 @@ final class CommitSafety {
                 throw e;
             }
             JdbcConnection.LOG.debug("the variables of the database cannot be read: {}", SqlErrors.text(e));
-            return INNODB_FLUSH;
+            return List.of(INNODB_FLUSH + "=1");
         }
         if (!findings.containsAll(List.of("log_bin", "binlog_format"))) {
             connection.allowVariablesInChanges();
@@ -72,10 +115,11 @@ final class CommitSafety {
                     "the database is a Galera cluster (wsrep_on=ON). Its reads can be outdated, so two nodes could lead"
                             + " at once. Give Handover a database without Galera (with Spring Boot:"
                             + " @HandoverDataSource), or use voters or ZooKeeper. " + SEE);
-        } else if (findings.contains(INNODB_FLUSH)) {
-            return INNODB_FLUSH;
         }
-        return findings.containsAll(List.of("log_bin", "sync_binlog")) ? "sync_binlog" : null;
+        return VARIABLES.stream()
+                .filter(one -> findings.contains(one.name) && (one.feature == null || findings.contains(one.feature)))
+                .map(one -> one.name + "=" + one.safeValue)
+                .toList();
     }
 
     /**
@@ -94,6 +138,8 @@ final class CommitSafety {
         }
         connection.execute("SET WRITE_DELAY 0");
         connection.execute("CHECKPOINT"); // for the commits until now
+        JdbcConnection.LOG.info("H2 now has WRITE_DELAY=0, so that a kill loses no commit. That applies to all its"
+                + " tables: the file grows with each commit, until H2 closes it. SHUTDOWN COMPACT shrinks it");
         return true;
     }
 
