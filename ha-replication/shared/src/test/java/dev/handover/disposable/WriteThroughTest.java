@@ -172,6 +172,38 @@ class WriteThroughTest {
         assertThat(old).allMatch(pod -> pod.get("k").equals("new"));
     }
 
+    /** The event loop wakes last, and finds a command and then the answer of the database. */
+    @Test
+    void shouldAcknowledgeNoRowThatIsStoredAfterTheSuccessorHasBegun() {
+        Pod old = pods.start(1).get(0);
+        old.put("k", "old");
+        pods.pass(3);
+        pods.database.lock(ArchiveTable.NAME, process -> process == old.process);
+        CompletableFuture<Long> late = old.begin(() -> old.shared.counter("c").add(1));
+        pods.simulator.sleep(Duration.ofMillis(50));
+        old.process.pause();
+        pods.network.cutOneWay(old.host, "pod-1");
+        pods.network.cutOneWay("pod-1", old.host);
+        Pod next = next();
+        assertThat(next.call(() -> next.shared.counter("c").add(1))).isOne();
+
+        old.begin(() -> old.shared.counter("other").add(1));
+        old.process.resumeFirst("call"::equals);
+        pods.simulator.sleep(Duration.ofMillis(1));
+        pods.database.unlock(ArchiveTable.NAME);
+        old.process.resumeFirst(thread -> thread.contains("database-archive"));
+        pods.simulator.sleep(Duration.ofMillis(20));
+        old.process.resumeFirst(thread -> thread.contains("loop"));
+        pods.simulator.sleep(Duration.ofMillis(1));
+        old.process.resume();
+        pods.network.heal();
+        pods.pass(10);
+
+        assertThat(late.exceptionally(failure -> 0L).getNow(0L))
+                .as("the successor has given out this number")
+                .isNotEqualTo(1);
+    }
+
     @Test
     void shouldApplyOnlyToTheNamedGroups() {
         pods.settings =

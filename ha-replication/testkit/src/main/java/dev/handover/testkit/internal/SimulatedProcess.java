@@ -29,6 +29,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +62,7 @@ public final class SimulatedProcess implements Environment {
     private int readings;
     private boolean failsForAssertions;
     private boolean paused;
+    private Predicate<String> isEarly = name -> false;
     private boolean killed;
 
     SimulatedProcess(Simulator simulator, String name, double rate, SplittableRandom random) {
@@ -86,11 +88,22 @@ public final class SimulatedProcess implements Environment {
     /** Stops all threads, as SIGSTOP does. The clocks continue. */
     public void pause() {
         paused = !killed;
+        isEarly = name -> false;
     }
 
     /** Lets the threads continue. */
     public void resume() {
         paused = false;
+        scheduleDeferred();
+    }
+
+    /** Lets some threads continue before the others, as an operating system may. {@link #resume} must follow. */
+    public void resumeFirst(Predicate<String> threadNames) {
+        isEarly = threadNames;
+        scheduleDeferred();
+    }
+
+    private void scheduleDeferred() {
         deferred.stream().filter(SimulatedThread::isAlive).forEach(thread -> simulator.schedule(thread, 0));
         deferred.clear();
     }
@@ -165,10 +178,11 @@ public final class SimulatedProcess implements Environment {
 
     /** Keeps a thread that is due until the process continues. Returns false if it is not paused. */
     boolean defers(SimulatedThread thread) {
-        if (paused) {
+        boolean waits = paused && !isEarly.test(thread.name());
+        if (waits) {
             deferred.add(thread);
         }
-        return paused;
+        return waits;
     }
 
     /** Converts a duration of this process to one of the simulator. */

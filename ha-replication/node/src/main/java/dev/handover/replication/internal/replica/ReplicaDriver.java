@@ -277,7 +277,8 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
     private void updateLeaseClock() {
         try {
             if (!shutdown.ended) {
-                steps.takeApplied(true);
+                steps.passPresentTime();
+                steps.takeApplied();
                 steps.step(new Event.ClockTrusted(requests.reads().trustsClock()));
             }
         } catch (RuntimeException | Error e) {
@@ -446,7 +447,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
         }
         if (!shutdown.ended) {
             try {
-                steps.takeApplied(!touched);
+                steps.takeApplied();
             } catch (RuntimeException | Error e) {
                 shutdown.defect(e);
             }
@@ -456,7 +457,7 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
 
     private void take(Event event) {
         try {
-            steps.take(event, !touched);
+            steps.take(event);
         } catch (RuntimeException | Error e) {
             shutdown.defect(e);
         }

@@ -27,6 +27,8 @@ public final class CoreSteps {
     private long tickedNanos;
     /** Time that was last passed to the core. */
     private long toldNanos;
+    /** The event loop's round in which the clock was last read for the core. */
+    private long toldRound = -1;
 
     /** Index up to which everything is applied. Written by the applier. */
     private volatile long appliedIndex;
@@ -67,35 +69,35 @@ public final class CoreSteps {
         }
     }
 
-    /**
-     * Passes the applied index to the core, and then the event.
-     *
-     * @param event null if only the applied index is to be passed
-     * @param first whether nothing else was passed since the effects were executed
-     */
-    public void take(Event event, boolean first) {
+    /** Passes the time and the applied index to the core, and then the event. */
+    public void take(Event event) {
         if (event instanceof Event.Tick) {
             passAppliedIndex();
             if (workIndex.get() > toldApplied) {
                 step(new Event.AppliesNow(workIndex.get()));
             }
         } else {
-            takeApplied(first);
+            takeApplied();
         }
         step(event);
     }
 
     /**
-     * Steps the core with what was applied.
-     *
-     * @param first as for {@link #take}
+     * Steps the core with what was applied. The first call of each round passes the time, which is then later than the
+     * arrival of all events of that round. With an older time, a leader could commit after its lease has ended (D1).
      */
-    public void takeApplied(boolean first) {
-        if (first) {
-            node.loop().readClock();
-            passTime();
+    public void takeApplied() {
+        if (toldRound != node.loop().round()) {
+            passPresentTime();
         }
         passAppliedIndex();
+    }
+
+    /** Reads the clock, and passes the time to the core. */
+    public void passPresentTime() {
+        toldRound = node.loop().round();
+        node.loop().readClock();
+        passTime();
     }
 
     private void passAppliedIndex() {
@@ -119,8 +121,7 @@ public final class CoreSteps {
 
     /** Passes a request for the feature level of shared state to the core, after the present time. */
     public void requestLevel() {
-        node.loop().readClock();
-        passTime();
+        passPresentTime();
         step(new Event.RequestFeatureLevel());
     }
 

@@ -143,6 +143,7 @@ public final class NodeLoop extends Worker {
     private List<Member> touched = new ArrayList<>();
     private List<Member> flushing = new ArrayList<>();
     private long nowNanos = environment.nanoTime();
+    private long round;
     private long nextTickNanos = nowNanos;
     private long lookedNanos = nowNanos;
     private volatile boolean silent;
@@ -317,6 +318,11 @@ public final class NodeLoop extends Worker {
         return nowNanos;
     }
 
+    /** Returns a number that changes before the event loop takes further tasks. */
+    public long round() {
+        return round;
+    }
+
     public void readClock() {
         nowNanos = environment.nanoTime();
     }
@@ -392,6 +398,7 @@ public final class NodeLoop extends Worker {
             }
         }
         acting.clear();
+        round++;
         if (!touched.isEmpty()) {
             return 0;
         } else if (silent) {
