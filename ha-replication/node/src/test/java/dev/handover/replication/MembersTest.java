@@ -118,8 +118,8 @@ class MembersTest {
                         && a.members().equals(b.members())
                         && a.members().stream().allMatch(member -> member.logs().containsKey(GROUP)));
         assertThat(a.members()).extracting(Member::node).containsExactly(NodeId.of("a"), NodeId.of("b"));
-        assertThat(a.members()).allSatisfy(member -> assertThat(member.attributes())
-                .isEqualTo(Map.of("colour", "blue", "handover.compares", "2")));
+        assertThat(a.members())
+                .allSatisfy(member -> assertThat(member.attributes()).isEqualTo(Map.of("colour", "blue")));
         cluster.running.remove("b").node().close();
         Await.until("b is known to have gone", () -> a.members().size() == 1);
     }

@@ -3,7 +3,6 @@ package dev.handover.replication;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.handover.replication.internal.calls.MarkedAnswer;
 import dev.handover.replication.internal.calls.OversizedReply;
 import dev.handover.replication.internal.node.AdminText;
 import dev.handover.replication.protocol.internal.Message.Reply;
@@ -13,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class TooLargeAnswersTest {
     @Test
     void shouldReplaceAResultUnderAnotherTag() {
-        long tag = MarkedAnswer.UNDERSTOOD | 7;
+        long tag = 1L << 62 | 7;
         Reply original = new Reply(tag, Status.APPLIED, new byte[8], 12);
 
         Reply replacement = OversizedReply.of(original, 5);

@@ -1,6 +1,5 @@
 package dev.handover.shared;
 
-import dev.handover.Configuration;
 import dev.handover.HandoverException;
 import dev.handover.NodeId;
 import dev.handover.NotLeaderException;
@@ -12,7 +11,6 @@ import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.Session;
 import dev.handover.replication.internal.HostedStateMachine.Host;
-import dev.handover.replication.protocol.internal.FeatureLevels;
 import dev.handover.shared.LockTable.Claim;
 import dev.handover.shared.LockTable.LockState;
 import dev.handover.shared.LockTable.Process;
@@ -480,19 +478,13 @@ final class LockManager implements Runnable, LockSeries.Owner {
         long appliedNanos = machine.appliedNanos();
         long sparedNanos = SilenceDetector.sparedNanos(nanos - appliedNanos);
         // If the lease had ended before the stall, the command that frees the locks may be waiting in the log.
-        if (!own.isEmpty() && sparedNanos > 0 && leaseEndNanos.get() - appliedNanos > 0 && allSpareStalls()) {
+        if (!own.isEmpty() && sparedNanos > 0 && leaseEndNanos.get() - appliedNanos > 0) {
             calls.log().read(Consistency.LINEARIZABLE, machine::appliedNanos).thenAccept(newest -> {
                 if (newest == appliedNanos) {
                     renewed(nanos + sparedNanos - SilenceDetector.SILENCE_NANOS);
                 }
             });
         }
-    }
-
-    /** Below this level, a member may be of preview 12, which counts the end of a stall as silence. */
-    private boolean allSpareStalls() {
-        Configuration configuration = calls.log().status().configuration();
-        return configuration != null && configuration.featureLevel() >= FeatureLevels.LONG_LEASE;
     }
 
     // ---- the end

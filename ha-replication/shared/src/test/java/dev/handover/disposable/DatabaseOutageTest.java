@@ -103,10 +103,9 @@ class DatabaseOutageTest {
         assertThat(next.join().token()).isGreaterThan(lock.token());
     }
 
-    /** A node of preview 12 counts the silence of an owner also while its probes stall. */
     @ParameterizedTest
     @ValueSource(ints = {FeatureLevels.SHARED_STATE, FeatureLevels.LONG_LEASE})
-    void shouldRenewALockWithoutCommitsOnlyAtTheLevelOfTheLongLease(int level) {
+    void shouldRenewALockWithoutCommitsAtEachFeatureLevel(int level) {
         try (Pods others = new Pods()) {
             others.settings = builder -> builder.maxFeatureLevel(level);
             Pod owner = others.start(3).get(0);
@@ -116,7 +115,7 @@ class DatabaseOutageTest {
             others.database.lock(ArchiveTable.NAME, process -> true);
             others.pass(12);
 
-            assertThat(owner.call(lock::isValid)).isEqualTo(level == FeatureLevels.LONG_LEASE);
+            assertThat(owner.call(lock::isValid)).isTrue();
         }
     }
 

@@ -71,7 +71,7 @@ public enum Setting {
         return PREFIX + name();
     }
 
-    /** Returns the variable that the application has for it. The recovery plans of preview 12 name these, too. */
+    /** Returns the variable that the application has for it. */
     Optional<String> releasedVariable() {
         return switch (this) {
             case SECRET, DATABASE_USERNAME, DATABASE_PASSWORD, ZOOKEEPER_USERNAME, ZOOKEEPER_PASSWORD ->

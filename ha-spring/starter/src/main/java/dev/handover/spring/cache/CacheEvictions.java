@@ -31,9 +31,6 @@ import org.jspecify.annotations.Nullable;
  * that it is too late. One that fails, or for which the caller cannot wait, is repeated in the background. This
  * instance misses the key meanwhile. All {@linkplain Key.Opaque opaque keys} share one stamp, and are recorded
  * in {@link EvictedKeys}. Any thread.
- *
- * <p>The first eight bytes of the stamp of {@link #clear} are its <em>generation</em>. A node of preview 12 changes the
- * rest when it evicts an opaque key.
  */
 final class CacheEvictions {
     /** Beyond this many keys, the whole cache is cleared instead. */
@@ -140,7 +137,7 @@ final class CacheEvictions {
         boolean isUntouched = now.name.equals(before.name)
                 && Arrays.equals(now.entry, before.entry)
                 && Arrays.equals(now.trimmed, before.trimmed)
-                && generation(now.cleared) == generation(before.cleared)
+                && Arrays.equals(now.cleared, before.cleared)
                 && (before.key instanceof Key.Opaque opaque
                         ? !evictedKeys.mayContain(opaque, before.position)
                         : Arrays.equals(now.evicted, before.evicted));
@@ -149,10 +146,6 @@ final class CacheEvictions {
 
     boolean isUntouched(Seen before) {
         return !isPending(before.key) && seeAgain(before) != null;
-    }
-
-    private static long generation(byte @Nullable [] cleared) {
-        return cleared == null ? 0 : ByteBuffer.wrap(cleared).getLong();
     }
 
     /** Returns a transaction that fails if the key was written or evicted since. */

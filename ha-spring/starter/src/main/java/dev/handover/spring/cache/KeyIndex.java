@@ -24,7 +24,7 @@ import org.slf4j.Logger;
  * <p>Previews 4 and 5 put and evicted such keys under a text that cannot be traced to them. So each of these writes
  * that is still stored outdates all earlier entries. Stamps are dropped oldest first, so an entry also needs an
  * <em>anchor</em>: a stamp from before it, which shows that no later one of those previews is missing. {@link
- * StampTrimmer} keeps it. Preview 12 uses no entry without an anchor either.
+ * StampTrimmer} keeps it.
  */
 final class KeyIndex {
     private static final Logger LOG = Loggers.of(KeyIndex.class);

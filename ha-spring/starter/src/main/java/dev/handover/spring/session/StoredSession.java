@@ -75,7 +75,7 @@ record StoredSession(
         return lifetime == FOREVER ? FOREVER : lifetime - Math.max(0, logMillis - accessedLogMillis);
     }
 
-    /** Returns whether it can have expired at this time of the log. Preview 12 leaves no time for an outage. */
+    /** Returns whether it can have expired at this time of the log. Preview 12 stored no time for an outage. */
     boolean mayHaveExpired(long logMillis) {
         return lifetimeMillis() != FOREVER
                 && logMillis - accessedLogMillis >= timeoutMillis + 2 * writeIntervalMillis();

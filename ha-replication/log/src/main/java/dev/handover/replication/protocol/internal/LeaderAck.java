@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * The leader's acknowledgement to its followers (R33). It travels in the frame of a {@link Message.Ack}, as in
- * preview 12. Only the sender distinguishes the two, so the codec cannot.
+ * the last release. Only the sender distinguishes the two, so the codec cannot.
  *
  * @param durableIndex the leader's log is durable up to here
  * @param waiting the followers on which callers wait, with one bit for each position in the in-sync set

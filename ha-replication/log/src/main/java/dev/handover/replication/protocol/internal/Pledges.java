@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * the holder's process ends. This class has the pledges that a replica has given, and sends its requests.
  * {@link JobTenure} is the leader's side.
  *
- * <p>The messages have the form of those for leases, with other values, as in preview 12.
+ * <p>The messages have the form of those for leases, with other values, as in the last release.
  */
 final class Pledges {
     /** The period of a request that ends the pledges to its sender. */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The first message of every node on a connection, which is repeated when it changes. It travels as the change of a
- * register that does not exist, as in preview 12. Later releases can append words.
+ * register that does not exist, as in the last release. Later releases can append words.
  *
  * @param store the store to which the node belongs; null while it has none
  * @param orphan whether the node has a history, and is not connected with most voters of that history

@@ -31,9 +31,6 @@ public final class MarkedAnswer {
     private static final byte REJECTED = 2;
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    /** Set in the tag of each forwarded command. Without it, a leader of preview 12 sends no marked answer. */
-    public static final long UNDERSTOOD = 1L << 62;
-
     private MarkedAnswer() {}
 
     /** Encodes the answer of the state machine. */

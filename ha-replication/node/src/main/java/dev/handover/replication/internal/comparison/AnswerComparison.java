@@ -11,7 +11,6 @@ import dev.handover.replication.protocol.internal.Event;
 import dev.handover.replication.protocol.internal.LogEntry;
 import dev.handover.replication.protocol.internal.Message;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -49,9 +48,6 @@ public final class AnswerComparison {
         /** Stops the replica, because its state is wrong. */
         void dismiss(String reason);
     }
-
-    /** Announced by each node. A node of preview 12 neither reports to a leader without it, nor awaits its reports. */
-    public static final Map<String, String> ATTRIBUTES = Map.of("handover.compares", "2");
 
     /** O4: how long a replica that cannot replay a command waits for the beginning of the leader's snapshot. */
     private static final long SNAPSHOT_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -101,20 +97,6 @@ public final class AnswerComparison {
     /** Returns whether the message belongs to the comparison, and has no answers to commands. */
     public static boolean isIn(Message.Replies replies) {
         return !replies.replies().isEmpty() && replies.replies().get(0).tag() == ComparisonMessage.TAG;
-    }
-
-    /** O1: returns whether that node may answer before its record, as preview 12 does. Any thread. */
-    public boolean answersEarly(@Nullable NodeId node) {
-        Standing standing = replica.standing();
-        return barrierMark != 0
-                && (!Objects.equals(node, standing.leader()) || outcomes.ahead().mayAnswerEarly(standing.epoch()));
-    }
-
-    /** Called on the event loop, before the applier gets these entries. */
-    public void committed(List<LogEntry> entries) {
-        if (barrierMark != 0) {
-            outcomes.ahead().committed(entries);
-        }
     }
 
     public Results results() {

@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message of the comparison. It travels as the answer to a command that does not exist, as in preview 12.
+ * A message of the comparison. It travels as the answer to a command that does not exist, as in the last release.
  * Later releases may append fields.
  *
  * <pre>

@@ -4,25 +4,17 @@ import dev.handover.replication.protocol.internal.LogEntry;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Reads committed entries before they are applied, and keeps the records among them (O3). On the applier thread. */
 public final class RecordsAhead {
-    /** Set in the mark of a leader that tells only recorded outcomes (O1). Previews 11 and 12 told them at once. */
+    /** Set in the mark of a leader's barrier. Without it, a follower of the last release would hold its answers. */
     static final long RECORDS_FIRST = 1L << 33;
 
     private final Deque<OutcomeRecord> records = new ArrayDeque<>();
     private long readIndex;
     private long decidedIndex;
     private long exposedIndex;
-
-    /** The epoch of the last entry whose leader has no record to come when it answers. */
-    private final AtomicLong finalAnswersEpoch = new AtomicLong();
-
-    // The last entry that the event loop has passed on.
-    private long committedIndex;
-    private long committedEpoch;
 
     // The last barrier that was read.
     private long leaderMark;
@@ -53,46 +45,15 @@ public final class RecordsAhead {
                         ? leaderMark
                         : records.getLast().release().mark(); // a snapshot may lack it
                 decidedIndex = Math.max(decidedIndex, entry.sequence());
-                if (!hasFinalAnswers(leaderMark)) {
-                    finalAnswersEpoch.set(0);
-                }
             }
             readIndex++;
-            if (entry.kind() == LogEntry.Kind.BARRIER || (leaderMark & RECORDS_FIRST) == 0) {
+            if (entry.kind() == LogEntry.Kind.BARRIER || leaderMark == 0) {
                 exposedIndex = readIndex;
             }
             if (leaderMark == 0) { // this leader records nothing, and neither does a later one for it
                 decidedIndex = readIndex;
             }
-            noteAnswers(hasFinalAnswers(leaderMark), entry);
         }
-    }
-
-    /** Follows the leader into later epochs, so that its answers do not wait for a busy applier. On the event loop. */
-    void committed(List<LogEntry> entries) {
-        for (int i = 0; i < entries.size(); i++) {
-            LogEntry entry = entries.get(i);
-            boolean wereFinal = entry.index() == committedIndex + 1 && committedEpoch == finalAnswersEpoch.get();
-            noteAnswers(entry.kind() == LogEntry.Kind.BARRIER ? hasFinalAnswers(entry.sequence()) : wereFinal, entry);
-            committedIndex = entry.index();
-            committedEpoch = entry.epoch();
-        }
-    }
-
-    private static boolean hasFinalAnswers(long mark) {
-        return mark == 0 || (mark & RECORDS_FIRST) != 0;
-    }
-
-    private void noteAnswers(boolean areFinal, LogEntry entry) {
-        long known = finalAnswersEpoch.get();
-        if (areFinal && known < entry.epoch()) {
-            finalAnswersEpoch.compareAndSet(known, entry.epoch()); // after a lost race, the next entry sets it
-        }
-    }
-
-    /** O1: returns whether the leader of this epoch may answer before its record, or is not known yet. Any thread. */
-    boolean mayAnswerEarly(long epoch) {
-        return finalAnswersEpoch.get() < epoch;
     }
 
     public long readIndex() {

@@ -13,7 +13,6 @@ import dev.handover.io.internal.IoErrors;
 import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.OwnCopy;
-import dev.handover.replication.internal.comparison.AnswerComparison;
 import dev.handover.replication.internal.disk.ElectionLog;
 import dev.handover.replication.internal.disk.OpeningLog;
 import dev.handover.replication.internal.history.ReplacedHistory;
@@ -80,7 +79,7 @@ public final class NodeMembership {
     private final Set<GroupId> stopped = new TreeSet<>();
 
     /** Attributes that are announced if there is room for them. Guarded by the lock. */
-    private final Map<String, String> hints = new TreeMap<>(AnswerComparison.ATTRIBUTES);
+    private final Map<String, String> hints = new TreeMap<>();
 
     /** Elections that this node has given up, because it could not do their jobs. */
     private final Set<GroupId> avoided = new TreeSet<>();

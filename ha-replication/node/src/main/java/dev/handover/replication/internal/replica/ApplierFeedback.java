@@ -36,8 +36,7 @@ final class ApplierFeedback implements GroupApplier.Owner {
      */
     @Override
     public void applied(long index, long bytes, GroupApplier.Answers answers) {
-        boolean isAwaited = !answers.isEmpty() || replica.calls().commands().holdsAnswers();
-        if (steps.applied(index, bytes, isAwaited)) {
+        if (steps.applied(index, bytes, !answers.isEmpty())) {
             // The applier helps the event loop when it has nothing more to apply.
             loop.postQuietly(new Worker.RunnableTask(new Applied(replica, answers)));
         }

@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 
 /**
  * The time of the log, which a leader sends to a replica that joins it. The replica has it before it is admitted, and
- * therefore before it can lead. It travels as a reply with a tag that no command has, as in preview 12.
+ * therefore before it can lead. It travels as a reply with a tag that no command has, as in the last release.
  */
 final class LeaderTime {
     private static final long TAG = -2;

@@ -3,7 +3,6 @@ package dev.handover.replication.internal.replica;
 import dev.handover.HandoverException;
 import dev.handover.replication.internal.calls.Admission;
 import dev.handover.replication.internal.calls.Completions;
-import dev.handover.replication.internal.calls.MarkedAnswer;
 import dev.handover.replication.internal.calls.PayloadPool;
 import dev.handover.replication.internal.calls.Submission;
 import dev.handover.replication.internal.releases.CommandChecks;
@@ -46,7 +45,7 @@ public final class ReplicaCalls implements Commands.Owner {
     ReplicaCalls(ReplicaHost node, Replica replica, ReplicaStatus core, CoreSteps steps, GroupApplier applied) {
         this.replica = replica;
         this.core = core;
-        lastTag = node.environment().randomUuid().getMostSignificantBits() >>> 3 | MarkedAnswer.UNDERSTOOD;
+        lastTag = node.environment().randomUuid().getMostSignificantBits() >>> 3;
         admission = new Admission(
                 node.options().commands().maxPending(),
                 node.options().commands().maxPendingBytes());

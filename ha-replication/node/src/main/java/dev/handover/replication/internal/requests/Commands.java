@@ -27,9 +27,7 @@ import dev.handover.replication.protocol.internal.Proposed;
 import dev.handover.replication.protocol.internal.Sessions;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -75,9 +73,6 @@ public final class Commands {
     private final Forwarding forwarding = new Forwarding();
     /** Commands that were sent to another node, by the tags under which it answers. */
     private final LongMap<Submission> forwarded = new LongMap<>();
-
-    /** Answers of a leader that does not wait for its records, until this replica has applied their commands (O1). */
-    private final Deque<Message.Reply> early = new ConcurrentLinkedDeque<>();
 
     private final SentCommands sent = new SentCommands();
     private final CommandChecks checks;
@@ -237,12 +232,6 @@ public final class Commands {
                 s.session.rescanCommands();
             }
         }
-        early.removeIf(reply -> !isUnderWay(reply)); // another leader may decide otherwise
-    }
-
-    private boolean isUnderWay(Message.Reply reply) {
-        Submission submission = forwarded.get(OversizedReply.tagOf(reply));
-        return submission != null && submission.sent;
     }
 
     /**
@@ -467,24 +456,14 @@ public final class Commands {
         }
     }
 
-    /**
-     * Handles an answer from the node to which the command was sent.
-     *
-     * @param isEarly whether that node may have answered before the outcome was recorded
-     */
-    void reply(NodeId from, Message.Reply reply, boolean isEarly) {
+    /** Handles an answer from the node to which the command was sent. */
+    void reply(NodeId from, Message.Reply reply) {
         Submission submission = forwarded.get(OversizedReply.tagOf(reply));
         if (submission == null) {
             return; // answered or timed out before
         }
         switch (reply.status()) {
-            case APPLIED -> {
-                if (submission.opens || !isEarly && early.isEmpty()) {
-                    applied(submission, reply);
-                } else if (submission.sent && from.equals(submission.sentTo)) {
-                    early.add(reply);
-                }
-            }
+            case APPLIED -> applied(submission, reply);
             case SESSION_EXPIRED -> expired(submission);
             case OVERLOADED -> refused(submission, Rejection.OVERLOADED);
             case TOO_FEW_IN_SYNC -> {
@@ -498,22 +477,6 @@ public final class Commands {
                     submission.session.rescanCommands();
                     waiting = true;
                 }
-            }
-        }
-    }
-
-    /** Returns whether early answers wait for the applier. Any thread. */
-    public boolean holdsAnswers() {
-        return !early.isEmpty();
-    }
-
-    /** Gives the early answers up to this index. A follower has applied only what is recorded. */
-    void releaseUpTo(long index) {
-        while (!early.isEmpty() && early.element().index() <= index) {
-            Message.Reply reply = early.remove();
-            Submission submission = forwarded.get(OversizedReply.tagOf(reply));
-            if (submission != null) {
-                applied(submission, reply);
             }
         }
     }

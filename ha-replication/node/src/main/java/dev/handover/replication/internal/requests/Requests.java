@@ -91,9 +91,8 @@ public final class Requests {
         } else if (message instanceof Message.Replies replies && AnswerComparison.isIn(replies)) {
             applied.comparison().received(from, replies);
         } else if (message instanceof Message.Replies replies && !ended) {
-            boolean isEarly = applied.comparison().answersEarly(from);
             for (Message.Reply reply : replies.replies()) {
-                commands.reply(from, reply, isEarly);
+                commands.reply(from, reply);
             }
         }
     }
@@ -156,7 +155,6 @@ public final class Requests {
         if (effect instanceof Effect.Apply apply) {
             List<LogEntry> entries = apply.entries();
             replica.extensions().committed(entries);
-            applied.comparison().committed(entries);
             @Nullable Origin @Nullable [] waiting = pendingAnswers.waitingFor(entries);
             waiting = waiting != null ? waiting : commands.sent().waitingFor(entries);
             GroupApplier.Task task = new GroupApplier.Task(applied, entries, waiting, 0);
@@ -241,11 +239,6 @@ public final class Requests {
 
     /** Passes on the answers that need not wait any longer. */
     public void flush() {
-        if (commands.holdsAnswers()) {
-            boolean isEarly =
-                    applied.comparison().answersEarly(replica.standing().leader());
-            commands.releaseUpTo(isEarly ? applied.appliedIndex() : Long.MAX_VALUE);
-        }
         pendingAnswers.flush();
     }
 

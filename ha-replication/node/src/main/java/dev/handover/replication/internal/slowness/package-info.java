@@ -8,7 +8,7 @@
  * limit. A restart forgets these times.
  *
  * <p>Reports go from node to node. In the configuration store, each change would be a write that all nodes watch. They
- * have the wire form of a snapshot's chunk, which preview 12 reads.
+ * have the wire form of a snapshot's chunk, which the last release reads.
  */
 @NullMarked
 package dev.handover.replication.internal.slowness;

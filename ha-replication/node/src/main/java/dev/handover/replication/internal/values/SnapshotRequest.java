@@ -5,7 +5,7 @@ import java.util.UUID;
 
 /**
  * A replica's request for a snapshot that includes a command which it cannot apply (O4). It travels as the answer to a
- * transfer that does not exist, which is the form that preview 12 reads.
+ * transfer that does not exist, which is the form that the last release reads.
  */
 public final class SnapshotRequest {
     private static final UUID NO_TRANSFER = new UUID(0, 0);

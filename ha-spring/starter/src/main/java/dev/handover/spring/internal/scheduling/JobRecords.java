@@ -29,7 +29,7 @@ final class JobRecords {
 
     /**
      * Returns the records of the node. An application with a node of its own and another store keeps them in that
-     * store, where instances of preview 12 look for them.
+     * store, where all releases have stored them.
      */
     private static RecordStore in(BeanFactory beans) {
         HaNode node = beans.getBeanProvider(HaNode.class).getIfUnique();
