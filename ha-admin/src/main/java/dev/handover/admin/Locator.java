@@ -115,9 +115,6 @@ final class Locator {
             throw new IOException("this machine does not know the host. Correct its name, or use the IP address");
         }
         Reply reply = ask(at);
-        if (reply.kind() != Kind.DIRECTIONS) {
-            throw new IOException(explain(reply));
-        }
         Map<String, String> fields = new HashMap<>();
         reply.text()
                 .lines()
@@ -127,10 +124,12 @@ final class Locator {
         return fields;
     }
 
+    /** Returns directions that came through TLS. A question without it only finds out what this tool lacks. */
     private Reply ask(InetSocketAddress at) throws IOException {
         SSLContext context = context();
+        Reply reply;
         try {
-            return security.host().inquire(at, context, security.checksHost(), TIMEOUT);
+            reply = security.host().inquire(at, context, security.checksHost(), TIMEOUT);
         } catch (ConnectException e) {
             throw new IOException(
                     "no connection (" + e.getMessage() + "). Check the port, or name a node that runs. If none does,"
@@ -145,9 +144,12 @@ final class Locator {
             if (context == null || security.tls() != null) {
                 throw new IOException(context == null ? noNode(e) : explainTls(at, e), e);
             }
-            Reply plain = askWithoutTls(at); // only to explain; its directions are not trusted
-            throw new IOException(plain.kind() == Kind.DIRECTIONS ? ProcessKey.NO_TLS : explain(plain), e);
+            throw new IOException(explain(askWithoutTls(at)), e);
         }
+        if (context == null || reply.kind() != Kind.DIRECTIONS) {
+            throw new IOException(explain(reply));
+        }
+        return reply;
     }
 
     private @Nullable SSLContext context() throws IOException {
@@ -176,7 +178,9 @@ final class Locator {
 
     private String explain(Reply reply) {
         String text = reply.text();
-        if (reply.kind() == Kind.HTTP) {
+        if (reply.kind() == Kind.DIRECTIONS) {
+            return ProcessKey.NO_TLS;
+        } else if (reply.kind() == Kind.HTTP) {
             return "this is a web server, such as the operations port. " + PORT;
         } else if (reply.kind() == Kind.OTHER) {
             return "the program there is no node. " + PORT;

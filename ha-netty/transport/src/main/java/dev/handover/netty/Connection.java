@@ -5,6 +5,7 @@ import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.io.internal.IoErrors;
 import dev.handover.netty.internal.Inquiry;
+import dev.handover.netty.internal.ProcessKey;
 import dev.handover.replication.transport.Envelope;
 import dev.handover.replication.transport.Hello;
 import dev.handover.replication.transport.internal.PeerTrust;
@@ -98,8 +99,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
         if (dialled == null) {
             authentication.accept();
         } else {
-            Dial dial = dialled.dial();
-            authentication.dial(dialled.id(), Objects.requireNonNull(dial.target()), dial.takeOldAnswer());
+            authentication.dial(
+                    dialled.id(), Objects.requireNonNull(dialled.dial().target()));
         }
         channel.pipeline().addLast(decoder, this);
     }
@@ -168,7 +169,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
         timer = schedule(this::timedOut, hub.options().handshakeTimeout().toNanos());
         if (dialled != null) {
             dialled.dial().active(this);
-            authentication.begin(dialled.id());
+            authentication.begin();
         }
     }
 
@@ -247,6 +248,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
             String refusal = Tls.explain(tls);
             if (refusal == null) {
                 close("closed by the other side during the handshake: " + tls.getMessage());
+            } else if (tls instanceof NotSslRecordException && hub.tls() == null) {
+                unproven(ProcessKey.NO_TLS);
             } else {
                 untrusted(refusal);
             }
@@ -268,7 +271,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
                 && tls != null
                 && event instanceof SslHandshakeCompletionEvent end
                 && end.cause() instanceof NotSslRecordException) {
-            tls.writeAndFlush(refusal(Tls.SPOKEN_HERE));
+            tls.writeAndFlush(refusal(hub.tls() == null ? authentication.requirement() : Tls.SPOKEN_HERE));
         }
     }
 
@@ -277,7 +280,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
         WireReader in = new WireReader(body);
         partial = false;
         sawFrame = true;
-        if (authentication.takes(type, in)) {
+        if (authentication.refusesFrame()) {
             return;
         }
         switch (type) {
@@ -317,23 +320,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
     }
 
     @Override
-    public void unproven(Authentication.Failure failure, String reason) {
+    public void unproven(String reason) {
         if (phase == Phase.CLOSED) {
             return;
         } else if (dialled == null) {
             refuse(authentication.requirement());
             hub.stranger(channel, reason);
-            return;
-        } else if (failure == Authentication.Failure.OLD) {
-            dialled.dial().answeredOld();
-            close(reason);
-            return;
-        }
-        dialled.dial().answeredWithoutProof(otherProcess());
-        if (failure == Authentication.Failure.TOO_EARLY) {
-            close(reason);
-            hub.dialFailed(dialled.id(), reason);
         } else {
+            dialled.dial().answeredWithoutProof(otherProcess());
             untrusted(reason);
         }
     }
@@ -346,9 +340,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
     }
 
     /** Continues if the other side may speak as this node, and refuses it otherwise. */
-    private void whenAdmitted(NodeId speaker, int highestVersion, Runnable next) {
+    private void whenAdmitted(NodeId speaker, Runnable next) {
         phase = Phase.EXAMINING;
-        authentication.admit(speaker, highestVersion, admitted -> {
+        authentication.admit(speaker, admitted -> {
             PeerTrust trust = hub.credentials().trust();
             if (phase != Phase.EXAMINING) {
                 return; // closed meanwhile
@@ -358,9 +352,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
                 refuse(Hub.refusalOfOwnId(speaker)); // a real duplicate stops itself; a stranger must raise no alarm
                 hub.rejected(speaker, "a process that has announced no key uses this node's id", channel);
             } else {
-                unproven(
-                        Authentication.Failure.UNTRUSTED,
-                        "it calls itself " + speaker + ", but " + authentication.requirement());
+                unproven("it calls itself " + speaker + ", but " + authentication.requirement());
             }
         });
     }
@@ -390,7 +382,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
             refuse("this is the process that asks");
             return;
         }
-        whenAdmitted(greeting.speaker(), greeting.highestVersion(), () -> hub.examine(greeting, this::judge));
+        whenAdmitted(greeting.speaker(), () -> hub.examine(greeting, this::judge));
     }
 
     private void judge(Greeting greeting) {
@@ -430,7 +422,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
             throw in.error("INQUIRY", "does not belong on a dialled connection");
         }
         NodeId tool = NodeId.of(NodeId.TOOL + ".inquiry");
-        whenAdmitted(tool, Wire.LOWEST_VERSION, () -> direct(tool));
+        whenAdmitted(tool, () -> direct(tool));
     }
 
     private void direct(NodeId tool) {
@@ -527,10 +519,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameDeco
         long now = System.nanoTime();
         boolean paused = now - lastTickNanos > 2 * silence / TICKS_PER_SILENCE; // this process was paused, not the peer
         lastTickNanos = now;
-        if (authentication.hasLapsed(greetedHello().node())) {
-            refuse(authentication.requirement());
-            return;
-        } else if (heard || paused) {
+        if (heard || paused) {
             heard = false;
             lastHeardNanos = now;
         } else if (now - lastHeardNanos >= silence) {

@@ -16,9 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param tls the user's certificates; null if there are none
  * @param keys null with certificates, and without a trust
  * @param trust null if neither a node nor a tool uses the transport
- * @param secrets the stored secret of preview 12; null without a trust
  */
-record Credentials(@Nullable Tls tls, @Nullable Keys keys, @Nullable PeerTrust trust, @Nullable Secrets secrets) {
+record Credentials(@Nullable Tls tls, @Nullable Keys keys, @Nullable PeerTrust trust) {
 
     /** The key that this process has made. */
     record Keys(ProcessKey own, SSLContext context, PeerTrust trust) {
@@ -45,9 +44,8 @@ record Credentials(@Nullable Tls tls, @Nullable Keys keys, @Nullable PeerTrust t
             @Nullable String givenSecret,
             InetSocketAddress listening)
             throws IOException {
-        Secrets stored = trust == null ? null : new Secrets(trust);
         if (certificates != null || trust == null) {
-            return new Credentials(certificates == null ? null : new Tls(self, certificates), null, trust, stored);
+            return new Credentials(certificates == null ? null : new Tls(self, certificates), null, trust);
         }
         SecretUse use = trust.secretUse();
         String secret = use == SecretUse.NONE ? null : ProcessKey.secret(givenSecret);
@@ -58,12 +56,7 @@ record Credentials(@Nullable Tls tls, @Nullable Keys keys, @Nullable PeerTrust t
                     + ". Or give all of them certificates (docs/operations/security.md)");
         }
         ProcessKey key = new ProcessKey(secret);
-        trust.ownKey(ProcessKey.fingerprint(key.certificate()), secret != null);
-        return new Credentials(null, new Keys(key, key.context(true), trust), trust, stored);
-    }
-
-    /** Returns whether a node is announced as one of preview 12. */
-    boolean isOld(NodeId node) {
-        return trust != null && trust.isOld(node);
+        trust.ownKey(ProcessKey.fingerprint(key.certificate()));
+        return new Credentials(null, new Keys(key, key.context(true), trust), trust);
     }
 }

@@ -55,9 +55,6 @@ final class Dial {
     /** Whether the last attempt was refused at the address of the peer's process. */
     private boolean refusedThere;
 
-    /** Whether the last attempt has met a node of preview 12, so that the next one uses its handshake. */
-    private boolean answeredOld;
-
     private int hastyDials;
     private int shortLives;
 
@@ -170,26 +167,12 @@ final class Dial {
         }
     }
 
-    /** Records that the attempt has met a node of preview 12. */
-    void answeredOld() {
-        answeredOld = true;
-    }
-
-    /** Returns whether the attempt before this one has met a node of preview 12. */
-    boolean takeOldAnswer() {
-        boolean result = answeredOld;
-        answeredOld = false;
-        return result;
-    }
-
     /** Records that the dialled connection has ended before it was established. */
     void ended(Connection ended, boolean rejected) {
         if (connection == ended) {
             connection = null;
             if (rejected) {
                 pauseFor(hub.options().rejectedRedial());
-            } else if (answeredOld) {
-                dial(lastDialled);
             } else if (hastyDials > 0 && ended.hello() == null) {
                 hastyDials--;
                 dial(lastDialled);

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The first frame of either side, as shown in {@link Wire}.
  *
- * @param highestVersion also shows whether the speaker has a key, see {@link Authentication}
  * @param addressee the node that the speaker wants to reach
  * @param hello null if the two sides have no protocol version in common, because the rest of the frame is not
  *     understood then

@@ -97,7 +97,7 @@ final class IdleConnection {
             channel = null;
             showsEnd = true;
             onClose.run();
-            after(REOPEN_MILLIS, reopen); // a proxy or preview 12 closes idle connections
+            after(REOPEN_MILLIS, reopen); // a proxy may close idle connections
         }
     }
 

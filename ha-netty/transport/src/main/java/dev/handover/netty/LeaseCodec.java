@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBuf;
 
 /**
  * Encodes the messages about the leases of followers in the frame of a {@link Message.Mismatch}, whose epoch is then a
- * code. Preview 12 reads this form.
+ * code. The last release reads this form.
  */
 final class LeaseCodec {
     private static final long WANTED = Wire.READINESS + 16;

@@ -38,12 +38,10 @@ final class Probe extends ChannelInboundHandlerAdapter implements FrameDecoder.S
      * @param hello the greeting of the process; null if it has sent none
      * @param refusal why the process has refused the greeting; empty if it has not
      * @param dropped whether the connection was accepted and then closed without an answer
-     * @param old whether it is a node of preview 12, which must be asked without TLS
      */
-    record Answer(@Nullable Hello hello, String refusal, boolean dropped, boolean old) {
-        static final Answer NONE = new Answer(null, "", false, false);
-        static final Answer DROPPED = new Answer(null, "", true, false);
-        static final Answer OLD = new Answer(null, "", false, true);
+    record Answer(@Nullable Hello hello, String refusal, boolean dropped) {
+        static final Answer NONE = new Answer(null, "", false);
+        static final Answer DROPPED = new Answer(null, "", true);
     }
 
     private final Hub hub;
@@ -72,14 +70,6 @@ final class Probe extends ChannelInboundHandlerAdapter implements FrameDecoder.S
      */
     static CompletableFuture<Answer> ask(
             Hub hub, Bootstrap dialer, InetSocketAddress at, Hello greeting, NodeId addressee) {
-        return ask(hub, dialer, at, greeting, addressee, false)
-                .thenCompose(first -> first.old() && !hub.isClosing()
-                        ? ask(hub, dialer, at, greeting, addressee, true)
-                        : CompletableFuture.completedFuture(first));
-    }
-
-    private static CompletableFuture<Answer> ask(
-            Hub hub, Bootstrap dialer, InetSocketAddress at, Hello greeting, NodeId addressee, boolean old) {
         CompletableFuture<Answer> answer = new CompletableFuture<>();
         int connectMillis = (int)
                 Math.min(MAX_CONNECT_MILLIS, hub.options().handshakeTimeout().toMillis());
@@ -89,7 +79,7 @@ final class Probe extends ChannelInboundHandlerAdapter implements FrameDecoder.S
                     @Override
                     protected void initChannel(Channel channel) {
                         Probe probe = new Probe(hub, channel, greeting, addressee, answer);
-                        probe.authentication.dial(addressee, at, old);
+                        probe.authentication.dial(addressee, at);
                         channel.pipeline().addLast(probe.decoder, probe);
                     }
                 })
@@ -113,13 +103,13 @@ final class Probe extends ChannelInboundHandlerAdapter implements FrameDecoder.S
                         () -> answer.complete(Answer.NONE),
                         hub.options().handshakeTimeout().toNanos(),
                         TimeUnit.NANOSECONDS);
-        authentication.begin(addressee);
+        authentication.begin();
     }
 
     @Override
-    public void unproven(Authentication.Failure failure, String reason) {
+    public void unproven(String reason) {
         decoder.stop();
-        answer.complete(failure == Authentication.Failure.OLD ? Answer.OLD : Answer.NONE);
+        answer.complete(Answer.NONE);
     }
 
     @Override
@@ -134,13 +124,13 @@ final class Probe extends ChannelInboundHandlerAdapter implements FrameDecoder.S
     @Override
     public void frame(int type, ByteBuf body) throws WireFormatException {
         WireReader in = new WireReader(body);
-        if (authentication.takes(type, in)) {
+        if (authentication.refusesFrame()) {
             return;
         }
         answer.complete(
                 switch (type) {
-                    case Wire.HELLO -> new Answer(Greeting.decode(in).hello(), "", false, false);
-                    case Wire.REFUSE -> new Answer(null, in.text("refuse.reason", Wire.MAX_TEXT_BYTES), false, false);
+                    case Wire.HELLO -> new Answer(Greeting.decode(in).hello(), "", false);
+                    case Wire.REFUSE -> new Answer(null, in.text("refuse.reason", Wire.MAX_TEXT_BYTES), false);
                     default -> Answer.NONE;
                 });
     }

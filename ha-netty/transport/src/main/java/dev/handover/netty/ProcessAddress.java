@@ -66,7 +66,7 @@ final class ProcessAddress {
 
     /**
      * Returns whether another process has answered at the address of the last connected one. A failed proof alone
-     * does not show that: a running peer may have another stored secret for a moment after the database was replaced.
+     * does not show that: the key of a running peer may be missing for a moment after the database was replaced.
      */
     boolean isTakenOver(@Nullable InetSocketAddress at, @Nullable UUID answering) {
         return number != null && !number.equals(answering) && isAt(at);

@@ -30,12 +30,12 @@ final class SnapshotCodec {
         WireWriter.bytes(chunk.data(), out);
     }
 
-    /** Returns the form in which timings are sent, which is the one that preview 12 reads. */
+    /** Returns the form in which timings are sent, which is the one that the last release reads. */
     static SnapshotChunk asChunk(Message.Timings timings) {
         return new SnapshotChunk(TIMINGS, 0, timings.content());
     }
 
-    /** Returns the form of a message about the second site, which preview 12 reads. */
+    /** Returns the form of a message about the second site, which the last release reads. */
     static SnapshotChunk asChunk(Message.Site site) {
         return new SnapshotChunk(SITE, 0, site.content());
     }

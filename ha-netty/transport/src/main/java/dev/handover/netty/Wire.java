@@ -1,7 +1,6 @@
 package dev.handover.netty;
 
 import dev.handover.netty.internal.Inquiry;
-import dev.handover.replication.transport.internal.PeerTrust;
 
 /**
  * Numbers of the wire format. All integers are big-endian, strings are UTF-8 after a two-byte length, and lists follow
@@ -20,10 +19,7 @@ import dev.handover.replication.transport.internal.PeerTrust;
  *  REFUSE  3  reason str      the same in every version; the sender closes
  *  GROUP   4  group str | logId uuid      the sender's replica of a group; numbered 0, 1, 2 … as they come
  *  PING    5  (empty)         the sender is alive and has nothing to send
- *  KNOCK   6  magic "HDOV" | nonce uuid | process uuid
- *  CHALLENGE 7  nonce uuid | process uuid | count u8 | count x proof      one for each secret of the sender, 0 to 4
- *  PROOF   8  proof           a proof is size u32 (32) | HMAC-SHA256 with the secret over: magic | type of its frame
- *                             | dialer's nonce and process | acceptor's nonce and process | acceptor's node id
+ *          6 to 8 are not used
  *  INQUIRY 9  any bytes       ha-admin asks instead of a HELLO
  *  DIRECTIONS 10  text str    the node's id, cluster and configuration store; the sender closes
  *
@@ -59,19 +55,12 @@ import dev.handover.replication.transport.internal.PeerTrust;
  *
  * <p>D closes instead of sending READY if it is already connected with the process that has answered.
  *
- * <p>All frames are inside TLS; see {@link Authentication}. Version 2, that of preview 12, differs only in this: it has
- * TLS only with certificates, and with a stored secret, three frames come first:
- *
- * <pre>
- *  D → A  KNOCK
- *  A → D  CHALLENGE
- *  D → A  PROOF     only if a proof in the CHALLENGE is right; HELLO follows without waiting
- * </pre>
+ * <p>All frames are inside TLS; see {@link Authentication}. Only the REFUSE for a side without TLS is not.
  */
 final class Wire {
     static final int MAGIC = 0x48444F56;
-    static final int LOWEST_VERSION = 2;
-    static final int HIGHEST_VERSION = PeerTrust.VERSION_WITH_KEYS;
+    static final int LOWEST_VERSION = 3;
+    static final int HIGHEST_VERSION = 3;
 
     /** Size of the length, which comes before the type. */
     static final int LENGTH_BYTES = 4;
@@ -92,9 +81,6 @@ final class Wire {
     static final int REFUSE = Inquiry.REFUSE;
     static final int GROUP = 4;
     static final int PING = 5;
-    static final int KNOCK = 6;
-    static final int CHALLENGE = 7;
-    static final int PROOF = 8;
     static final int INQUIRY = Inquiry.QUESTION;
     static final int DIRECTIONS = Inquiry.DIRECTIONS;
 

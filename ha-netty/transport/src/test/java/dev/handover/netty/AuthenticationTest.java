@@ -8,6 +8,7 @@ import dev.handover.Await;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Tier;
+import dev.handover.netty.internal.Inquiry;
 import dev.handover.netty.internal.ProcessKey;
 import dev.handover.replication.protocol.internal.Message.Registers;
 import dev.handover.replication.transport.Hello;
@@ -189,43 +190,32 @@ class AuthenticationTest {
         assertThat(b.calls()).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void shouldGreetWithoutTlsOnlyWhileOldNodesAreAccepted(boolean acceptsOld) throws Exception {
-        Trust trust = Trust.ofVoter();
-        trust.acceptsOld = acceptsOld;
-        Node a = start("a", trust, Trust.SECRET);
+    @Test
+    void shouldNeverDialWithoutTls() throws Exception {
+        Node a = voter("a");
         PeerPort port = keep(new PeerPort());
         a.transport.connectTo(Map.of(NodeId.of("b"), port.address()));
 
-        keep(new Stranger(port.accept())).frame(Wire.REFUSE, (byte) 0, (byte) 0); // the answer of preview 12 to TLS
+        keep(new Stranger(port.accept())).frame(Wire.REFUSE, (byte) 0, (byte) 0);
 
-        assertThat(keep(port.accept()).getInputStream().read()).isEqualTo(acceptsOld ? 0 : 0x16);
-        assertThat(a.count("rejected")).isEqualTo(acceptsOld ? 0 : 1);
+        assertThat(a.await("rejected", NodeId.of("b")).detail()).contains("does not speak TLS");
+        assertThat(keep(port.accept()).getInputStream().read())
+                .as("the first byte of a handshake of TLS")
+                .isEqualTo(0x16);
     }
 
-    @Test
-    void shouldEndAConnectionWithoutTlsWhenOldNodesAreNoLongerAccepted() throws Exception {
-        Trust trust = Trust.ofVoter();
-        trust.acceptsOld = true;
-        Node t = start("t", trust, Trust.SECRET);
-        Stranger old = keep(new Stranger(t.address()));
-        old.hello("s", "t");
-        old.read();
-        old.frame(Wire.READY);
-        t.await("connected", NodeId.of("s"));
-        Node withoutKey = keep(Node.start("u", true));
-        withoutKey.dial(t);
-        assertThat(withoutKey.await("rejected", t.id).detail())
-                .as("it is not old")
-                .contains("admits only");
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldTellAProcessWithoutTlsOnlyWhatItLacks(boolean voters) throws Exception {
+        Node t = voters ? voter("t") : member("t");
+        Stranger plain = keep(new Stranger(t.address()));
 
-        trust.acceptsOld = false;
+        plain.hello("s", "t");
 
-        assertThat(t.await("disconnected", NodeId.of("s")).detail()).contains("only during a rolling upgrade");
-        Stranger again = keep(new Stranger(t.address()));
-        again.hello("s", "t");
-        assertThat(again.read().type()).isEqualTo(Wire.REFUSE);
+        assertThat(plain.read().text()).startsWith("this port admits only processes that ");
+        assertThat(plain.isClosed()).isTrue();
+        assertThat(Inquiry.ask(t.address(), null, false, Await.LIMIT).kind()).isEqualTo(Inquiry.Kind.REFUSAL);
+        assertThat(t.calls()).isEmpty();
     }
 
     @Test

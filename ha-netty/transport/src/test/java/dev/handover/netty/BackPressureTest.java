@@ -136,7 +136,7 @@ class BackPressureTest {
     }
 
     private static void join(Stranger s, String name, Node a) throws Exception {
-        s.hello(name, "a", "test", UUID.randomUUID(), Wire.MAGIC, 2, 2);
+        s.hello(name, "a", "test", UUID.randomUUID(), Wire.MAGIC, 3, 3);
         assertThat(s.read().type()).isEqualTo(Wire.HELLO);
         s.frame(Wire.READY);
         assertThat(s.read().type()).isEqualTo(Wire.READY);

@@ -115,7 +115,7 @@ class CloseTest {
     void shouldKeepListeningUntilAllConnectionsAreClosed(boolean epoll) throws Exception {
         try (Node node = Node.start("a", epoll, 0, s -> s.closeTimeout(Duration.ofMillis(700)));
                 Stranger s = new Stranger(node.address())) {
-            s.hello("s", "a", "test", UUID.randomUUID(), Wire.MAGIC, 2, 2);
+            s.hello("s", "a", "test", UUID.randomUUID(), Wire.MAGIC, 3, 3);
             assertThat(s.read().type()).isEqualTo(Wire.HELLO);
             s.frame(Wire.READY);
             assertThat(s.read().type()).isEqualTo(Wire.READY);

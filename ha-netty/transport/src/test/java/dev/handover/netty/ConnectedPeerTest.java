@@ -142,7 +142,7 @@ class ConnectedPeerTest {
     }
 
     private void greet(Stranger peer, Node node) throws IOException {
-        peer.hello(PEER.value(), node.id.value(), "test", process, Wire.MAGIC, 2, 2);
+        peer.hello(PEER.value(), node.id.value(), "test", process, Wire.MAGIC, 3, 3);
     }
 
     private static InetSocketAddress unusedAddress() {

@@ -183,7 +183,7 @@ class HandshakeTest {
 
     /** As dialer s of the smaller a: HELLO, HELLO, READY, READY. */
     private static void join(Stranger s, Node a, UUID incarnation) throws Exception {
-        s.hello("s", a.id.value(), "test", incarnation, Wire.MAGIC, 2, 2);
+        s.hello("s", a.id.value(), "test", incarnation, Wire.MAGIC, 3, 3);
         assertThat(s.read().type()).isEqualTo(Wire.HELLO);
         s.frame(Wire.READY);
         assertThat(s.read().type()).isEqualTo(Wire.READY);
@@ -306,7 +306,7 @@ class HandshakeTest {
                 Stranger first = new Stranger(a.address());
                 Stranger second = new Stranger(a.address())) {
             join(first, a, process);
-            second.hello("s", "a", "test", process, Wire.MAGIC, 2, 2);
+            second.hello("s", "a", "test", process, Wire.MAGIC, 3, 3);
             assertThat(second.read().type()).isEqualTo(Wire.HELLO);
             second.frame(Wire.READY);
             a.send(S, new Goodbye(1));
@@ -338,7 +338,7 @@ class HandshakeTest {
                 Stranger first = new Stranger(a.address())) {
             join(first, a, process);
             try (Stranger second = new Stranger(a.address())) {
-                second.hello("s", "a", "test", process, Wire.MAGIC, 2, 2);
+                second.hello("s", "a", "test", process, Wire.MAGIC, 3, 3);
                 assertThat(second.read().type()).isEqualTo(Wire.HELLO);
                 second.frame(Wire.READY);
             }

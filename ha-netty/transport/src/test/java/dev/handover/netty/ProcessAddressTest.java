@@ -124,7 +124,7 @@ class ProcessAddressTest {
     }
 
     private static void greet(Stranger from, UUID process) throws IOException {
-        from.hello("b", "a", "test", process, Wire.MAGIC, 2, 2);
+        from.hello("b", "a", "test", process, Wire.MAGIC, 3, 3);
     }
 
     @ParameterizedTest

@@ -57,7 +57,7 @@ final class Stranger implements AutoCloseable {
 
     /** A greeting as it should be. */
     void hello(String speaker, String addressee) throws IOException {
-        hello(speaker, addressee, "test", UUID.randomUUID(), Wire.MAGIC, 2, 2);
+        hello(speaker, addressee, "test", UUID.randomUUID(), Wire.MAGIC, 3, 3);
     }
 
     void hello(String speaker, String addressee, String cluster, UUID incarnation, int magic, int lowest, int highest)

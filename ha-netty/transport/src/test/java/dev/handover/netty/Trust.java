@@ -5,7 +5,6 @@ import dev.handover.NodeId;
 import dev.handover.replication.transport.internal.PeerTrust;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -17,8 +16,6 @@ final class Trust implements PeerTrust {
     private final Map<String, NodeId> store;
 
     volatile boolean writes = true;
-    volatile boolean acceptsOld;
-    volatile List<byte[]> storedSecrets = List.of();
     /** Completes when the store has been read. */
     volatile CompletableFuture<?> read = CompletableFuture.completedFuture(null);
 
@@ -60,7 +57,7 @@ final class Trust implements PeerTrust {
     }
 
     @Override
-    public void ownKey(String fingerprint, boolean hasSecret) {
+    public void ownKey(String fingerprint) {
         if (store != null && writes) {
             store.put(fingerprint, self);
         }
@@ -74,25 +71,5 @@ final class Trust implements PeerTrust {
     @Override
     public CompletableFuture<Boolean> isAnnounced(NodeId node, String fingerprint) {
         return read.thenApply(done -> store != null && node.equals(store.get(fingerprint)));
-    }
-
-    @Override
-    public boolean isOld(NodeId node) {
-        return false;
-    }
-
-    @Override
-    public boolean acceptsOld(NodeId node) {
-        return acceptsOld;
-    }
-
-    @Override
-    public boolean usesStoredSecret() {
-        return !storedSecrets.isEmpty();
-    }
-
-    @Override
-    public List<byte[]> get() {
-        return storedSecrets;
     }
 }

@@ -170,8 +170,7 @@ final class NodeAssembly {
                         "node " + node + " cannot start with this data directory: " + IoErrors.reason(e), e);
             }
         }
-        NodeRuntime runtime =
-                new NodeRuntime(node, checked, wire, store, directory, logs, together, settings.layout.keepsWayBack);
+        NodeRuntime runtime = new NodeRuntime(node, checked, wire, store, directory, logs, together);
         runtime.wallClock(settings.hooks.wallClock);
         runtime.answerObserver(settings.hooks.answerObserver);
         return runtime;

@@ -571,13 +571,11 @@ abstract class NodeSettings {
     /**
      * Sets the highest feature level that this node supports; default 6, the newest. A group adopts a higher level
      * only if all its connected nodes support it, and never returns to a lower one. To be able to return to the
-     * previous release, set the present level on every node before its upgrade. Too low: a group with a higher level
-     * refuses the node. With this setting, the default of {@link #spare} is 0. Below 6, groups that write through have
-     * the lease of {@link #quickRestart}.
+     * previous release, give the upgraded nodes the highest level of that release. Too low: a group with a higher level
+     * refuses the node. Below 6, groups that write through have the lease of {@link #quickRestart}.
      */
     public HaNode.Builder maxFeatureLevel(int value) {
         maxFeatureLevel = value;
-        layout.keepsWayBack = true;
         return self();
     }
 

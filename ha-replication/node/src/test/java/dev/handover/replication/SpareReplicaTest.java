@@ -14,7 +14,6 @@ import dev.handover.ReplicaId;
 import dev.handover.Role;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.replication.TestCluster.Running;
-import dev.handover.replication.protocol.internal.FeatureLevels;
 import dev.handover.replication.recovery.RecoveryRefusedException;
 import dev.handover.replication.recovery.internal.CommittedPosition;
 import dev.handover.replication.recovery.internal.ForcedRecovery;
@@ -186,7 +185,7 @@ class SpareReplicaTest {
 
     @Test
     void shouldFollowTheSettingThroughRollingRestarts() throws Exception {
-        cluster.settings = builder -> builder.maxFeatureLevel(FeatureLevels.NEWEST); // keeps the way back
+        cluster.settings = builder -> builder.spare(0);
         get(cluster.startInSync("a", "b", "c").get(0).log().submit(bytes("x")));
         assertThat(configuration().spare()).isZero();
 

@@ -363,18 +363,6 @@ class ElectionsTest {
         assertThat(fleet.leaderWithin(2)).isSameAs(back);
     }
 
-    @Test
-    void shouldKeepTheLogOnDiskForTheWayBack() {
-        begin(Kind.OTHER_STORE_WITH_DISKS);
-        fleet.settings = builder -> builder.maxFeatureLevel(2);
-        Instance upgraded = fleet.start(1).get(0);
-        upgraded.stop();
-
-        fleet.restart(upgraded, true);
-
-        fleet.leaderWithin(1);
-    }
-
     // ---- random faults
 
     static Stream<Arguments> seeds() {

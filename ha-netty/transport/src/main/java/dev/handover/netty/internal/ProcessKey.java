@@ -39,10 +39,9 @@ public final class ProcessKey {
     public static final String ADVICE = "Create one with 'openssl rand -hex 32', and set the variable " + VARIABLE
             + " to that value for all nodes and for ha-admin";
 
-    /** Tells an operator why a tool with the secret does not trust a process. */
-    public static final String NO_TLS = "the process there does not speak TLS, so it cannot prove the secret. If the"
-            + " voters run preview 12, run ha-admin without " + VARIABLE
-            + ". If only some do, use preview 12's ha-admin";
+    /** Tells an operator why a process without TLS is not trusted. */
+    public static final String NO_TLS = "the other side does not speak TLS, so it cannot prove that it belongs to the"
+            + " cluster. Check the address. If it runs a release without TLS, upgrade it as the changelog says";
 
     /** Strangers see an HMAC, so they can try to guess the secret at their own speed. */
     private static final int MIN_SECRET_LENGTH = 32;

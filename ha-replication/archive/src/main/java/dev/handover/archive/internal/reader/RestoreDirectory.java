@@ -113,7 +113,7 @@ public final class RestoreDirectory implements Closeable {
     /** Moves the directory to its final name, durably. */
     public void complete() throws IOException, RestoreRefusedException {
         checkAbsent(target);
-        OldPeersFile.createIfNew(parent(target));
+        OldPeersFile.writeEmpty(parent(target));
         if (Files.exists(target)) { // it stays, because it may have files of the system
             delete(target.resolve("new"));
             delete(target.resolve(LOG));

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out which processes use the same table as this one. Certificates and the stored secret of preview 12 do
- * not show that, because instances on a copy of the database can have them, too. Any thread.
+ * Finds out which processes use the same table as this one. Certificates do not show that, because instances on a
+ * copy of the database can have them, too. Any thread.
  *
  * <ul>
  *   <li>A process is admitted if its row has its incarnation. A copy has the rows of the original, but the original has

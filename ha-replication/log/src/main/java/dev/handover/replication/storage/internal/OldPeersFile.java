@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The file with the peers that may be of preview 12. A data directory with data but without it is of that preview. */
+/**
+ * The file in which the last release lists the peers that it admits without the secret. If the file is missing, that
+ * release admits all of them. This release never reads it, and keeps it empty for the way back.
+ */
 public final class OldPeersFile {
     private OldPeersFile() {}
 
@@ -14,11 +17,9 @@ public final class OldPeersFile {
         return dataDirectory.resolve("_old-peers");
     }
 
-    /** Creates an empty file if the directory has no data yet. Call it before data is written there. */
-    public static void createIfNew(Path dataDirectory) throws IOException {
-        if (!Files.exists(in(dataDirectory))
-                && !StoppedVoter.hasOrHadFile(dataDirectory)
-                && !StoredGroups.haveHistory(dataDirectory)) {
+    /** Makes the file exist and be empty, durably. Call it before data is written to the directory. */
+    public static void writeEmpty(Path dataDirectory) throws IOException {
+        if (!Files.exists(in(dataDirectory)) || Files.size(in(dataDirectory)) > 0) {
             PrivateDirectories.createIfMissing(dataDirectory);
             WholeFile.replace(in(dataDirectory), new byte[0]);
         }

@@ -65,11 +65,6 @@ public final class StoppedVoter implements Closeable {
                 || Files.exists(dataDirectory.resolve(STAGING));
     }
 
-    static boolean hasOrHadFile(Path dataDirectory) throws IOException {
-        Path voter = VoterFile.directoryIn(dataDirectory);
-        return VoterFile.exists(voter) || Files.exists(voter.resolve(REPLACED + 1));
-    }
-
     /** Returns the content of the voter's file; null if there is none, or it is damaged. */
     public @Nullable VoterState state() throws IOException {
         long newest = VoterFile.newest(directory);
@@ -99,7 +94,7 @@ public final class StoppedVoter implements Closeable {
      * Renames the voter's file to {@code replaced-N}, durably. The node is then a voter that has lost its file (V11).
      */
     public void retire() throws IOException {
-        OldPeersFile.createIfNew(dataDirectory);
+        OldPeersFile.writeEmpty(dataDirectory);
         for (long number : VoterFile.numbers(directory)) { // the oldest first, so that it never becomes the newest
             Disk.REAL.rename(
                     directory.resolve(VoterFile.name(number)), directory.resolve(REPLACED + (replacedFiles() + 1)));

@@ -98,8 +98,7 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
             ConfigurationStore configurationStore,
             Path directory,
             LogStores logStores,
-            Journals journals,
-            boolean keepsWayBack) {
+            Journals journals) {
         environment = Environment.of(directory);
         colours = new ColourClaims(environment);
         SharedResources.of(environment).take(transport, configurationStore);
@@ -125,7 +124,7 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
         OtherSite other = options.topology().otherSite();
         sitePeers = other == null ? null : new SitePeers(environment, self, other, transport, configurationStore);
         siteStart = sitePeers == null ? null : new SiteStart(self, sitePeers, configurationStore);
-        trust = new NodeTrust(self, options, keepsWayBack, configurationStore, directory);
+        trust = new NodeTrust(self, options, configurationStore, directory);
         peers = new Peers(this);
     }
 
@@ -163,7 +162,7 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
         events.subscribe(startPhase);
         threads.start();
         transport.start(self, peers);
-        trust.start(peers::isPresent);
+        trust.start();
         peers.start();
         membership.start();
         storeWatch.start();

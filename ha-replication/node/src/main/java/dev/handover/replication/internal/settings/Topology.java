@@ -173,8 +173,6 @@ public sealed interface Topology {
         public int minInSync = 1;
         public @Nullable Integer spare;
         public @Nullable Integer replicas;
-        /** Whether the previous release must be able to take part again, which cannot have a spare replica. */
-        public boolean keepsWayBack;
 
         /** Whether the store is one of the application that keeps no records. */
         public boolean lacksRecords;
@@ -273,13 +271,13 @@ public sealed interface Topology {
                 OtherSite other = otherSite == null ? null : new OtherSite(otherSite, secondSite);
                 return new Durable(store, copies, reads, other, Duration.ZERO, false);
             }
-            // Voters that all stop cannot store that an election is closed, and the previous release needs its log.
-            return new Durable(store, copies, reads, null, lease, store != Store.VOTERS && !keepsWayBack);
+            // Voters that all stop cannot store that an election is closed.
+            return new Durable(store, copies, reads, null, lease, store != Store.VOTERS);
         }
 
         private Wish wish() {
             if (spare == null) {
-                return keepsWayBack || disposable ? Wish.NEVER : Wish.IN_NEW_GROUPS;
+                return disposable ? Wish.NEVER : Wish.IN_NEW_GROUPS;
             }
             refuse(
                     spare != 0 && spare != 1,

@@ -8,7 +8,7 @@ import dev.handover.io.internal.IoErrors;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.internal.settings.NodeOptions;
 import dev.handover.replication.internal.settings.OtherSite;
-import dev.handover.replication.register.internal.PolledRegisters;
+import dev.handover.replication.storage.internal.OldPeersFile;
 import dev.handover.replication.transport.Transport;
 import dev.handover.replication.transport.internal.PeerTrust;
 import dev.handover.replication.voters.internal.VoterStore;
@@ -18,9 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,40 +28,36 @@ import org.jspecify.annotations.Nullable;
 public final class NodeTrust implements PeerTrust {
     private final Environment environment;
     private final NodeId self;
-    private final OldNodes.Layout layout;
+    private final Path directory;
+    private final boolean hasVoters;
+    private final Set<NodeId> otherSite;
     private final SecretUse secretUse;
     private final boolean hasDisk;
     /** False with a database, where a second process with this id is only logged. */
     private final boolean rivalsProveAccess;
 
     private final AnnouncedKeys keys;
-    private final OldNodes old;
+    private final StoredSecret storedSecret;
     /** False with a transport that no other process can reach. */
     private volatile boolean isUsed;
 
     private volatile @Nullable String fingerprint;
 
-    public NodeTrust(NodeId self, NodeOptions options, boolean keepsWayBack, ConfigurationStore store, Path directory) {
+    public NodeTrust(NodeId self, NodeOptions options, ConfigurationStore store, Path directory) {
         this.self = self;
+        this.directory = directory;
         environment = Environment.of(directory);
         hasDisk = !options.hasStoreLease();
-        boolean hasVoters = store instanceof VoterStore;
+        hasVoters = store instanceof VoterStore;
         rivalsProveAccess = !hasVoters && !(store instanceof DatabaseStore);
-        Set<NodeId> voters =
-                new TreeSet<>(store instanceof VoterStore own ? own.addresses().keySet() : Set.of());
         OtherSite site = options.topology().otherSite();
-        secretUse = site != null || !voters.isEmpty()
+        secretUse = site != null
+                        || store instanceof VoterStore own && !own.addresses().isEmpty()
                 ? SecretUse.REQUIRED
                 : hasVoters ? SecretUse.BEYOND_LOOPBACK : SecretUse.NONE;
-        voters.remove(self);
-        layout = new OldNodes.Layout(
-                hasVoters,
-                voters,
-                site == null ? Set.of() : site.nodes().keySet(),
-                store instanceof PolledRegisters.Holder || options.hasStoreLease(),
-                keepsWayBack);
+        otherSite = site == null ? Set.of() : site.nodes().keySet();
         keys = new AnnouncedKeys(environment, store);
-        old = new OldNodes(self, layout, store, directory);
+        storedSecret = new StoredSecret(store, options.hasStoreLease());
     }
 
     /**
@@ -82,18 +76,18 @@ public final class NodeTrust implements PeerTrust {
         }
     }
 
-    /** Call it when the transport has started. {@code isPresent} tells whether a node may still be running. */
-    public void start(Predicate<NodeId> isPresent) {
+    /** Removes what would admit strangers after a return to the last release. Call it when the transport has started. */
+    public void start() {
         if (isUsed && hasDisk) { // on any store, because voters or a second site may be added later
             try {
-                old.openList(fingerprint != null);
+                OldPeersFile.writeEmpty(directory);
             } catch (IOException e) {
                 throw new UncheckedIOException(
                         "node " + self + " cannot use its data directory: " + IoErrors.reason(e), e);
             }
         }
         if (isUsed) {
-            old.start(environment, isPresent);
+            storedSecret.deleteInBackground(environment);
         }
     }
 
@@ -112,14 +106,7 @@ public final class NodeTrust implements PeerTrust {
 
     /** Takes the announced nodes, before they are dialled. */
     public void learn(List<Member> members) {
-        members.forEach(this::learn);
-        old.hasMembers();
-    }
-
-    /** Takes one announcement. The result completes when that node can be dialled, and never fails. */
-    public CompletableFuture<?> learn(Member member) {
-        keys.learn(member);
-        return isUsed ? old.learn(member) : CompletableFuture.completedFuture(null);
+        members.forEach(keys::learn);
     }
 
     /**
@@ -127,12 +114,11 @@ public final class NodeTrust implements PeerTrust {
      * one can write to the store, so this one announces its key as a tool does. The result never fails.
      */
     public CompletableFuture<?> meetRival(Member rival) {
+        keys.learn(rival);
         String own = fingerprint;
         return own == null || !rivalsProveAccess
-                ? learn(rival)
-                : learn(rival)
-                        .thenCompose(known -> keys.announceTool(own))
-                        .exceptionally(failure -> false); // the question is answered without it, too
+                ? CompletableFuture.completedFuture(null)
+                : keys.announceTool(own).exceptionally(failure -> false); // the question is answered without it, too
     }
 
     @Override
@@ -142,11 +128,11 @@ public final class NodeTrust implements PeerTrust {
 
     @Override
     public boolean announcesKeys() {
-        return !layout.hasVoters();
+        return !hasVoters;
     }
 
     @Override
-    public void ownKey(String own, boolean hasSecret) {
+    public void ownKey(String own) {
         fingerprint = own;
     }
 
@@ -161,38 +147,13 @@ public final class NodeTrust implements PeerTrust {
             return keys.await(AnnouncedKeys.ANY_TOOL, key);
         }
         // A second process with this id is not announced while the first one runs, so there is nothing to wait for.
-        return announcesKeys() && !node.equals(self) && !layout.otherSite().contains(node)
+        return announcesKeys() && !node.equals(self) && !otherSite.contains(node)
                 ? keys.await(node, key)
                 : CompletableFuture.completedFuture(node.equals(keys.ownerOf(key)));
     }
 
-    @Override
-    public void authenticated(NodeId node) {
-        old.authenticated(node);
-    }
-
-    @Override
-    public boolean isOld(NodeId node) {
-        return old.isOld(node);
-    }
-
-    @Override
-    public boolean acceptsOld(NodeId node) {
-        return old.accepts(node);
-    }
-
-    @Override
-    public boolean usesStoredSecret() {
-        return layout.usesStoredSecret();
-    }
-
-    @Override
-    public List<byte[]> get() {
-        return old.secrets();
-    }
-
     /** Stops its timer. The known keys stay trusted until the transport is closed. */
     public void close() {
-        old.close();
+        storedSecret.close();
     }
 }

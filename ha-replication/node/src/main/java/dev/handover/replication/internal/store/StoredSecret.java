@@ -1,34 +1,56 @@
 package dev.handover.replication.internal.store;
 
+import dev.handover.Registration;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.RecordOutcome;
-import dev.handover.coordination.VersionedRecord;
+import dev.handover.internal.Environment;
 import dev.handover.replication.register.internal.PolledRegisters;
 import dev.handover.replication.register.internal.RegisterChange.Decision;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
-/** The secret that nodes of preview 12 store and prove, if their store is a database or they are disposable. */
+/**
+ * Deletes the secret that previews up to 12 have stored, if their store was a database or they were disposable. No
+ * process of this release reads it. Needed for preview-12/stored-database.zip.
+ */
 final class StoredSecret {
     /** Name of its register in a database, and of its record in other stores. */
     private static final String NAME = "secret";
 
-    private static final int BYTES = 32;
+    private static final long ATTEMPT_SECONDS = 2;
 
-    private StoredSecret() {}
+    private final ConfigurationStore store;
+    private final boolean mayExist;
+    private volatile Registration timer = () -> {};
+    /** Used by the timer. */
+    private CompletableFuture<Boolean> attempt = CompletableFuture.completedFuture(false);
 
-    /** Reads it. The list is empty if there is none. */
-    static CompletableFuture<List<byte[]>> read(ConfigurationStore store) {
-        CompletableFuture<Optional<byte[]>> content = store instanceof PolledRegisters.Holder database
-                ? database.registers().read(NAME).thenApply(register -> Optional.ofNullable(register.content()))
-                : store.records().read(NAME).thenApply(found -> found.map(VersionedRecord::content));
-        return content.thenApply(
-                found -> found.filter(bytes -> bytes.length >= BYTES).stream().toList());
+    StoredSecret(ConfigurationStore store, boolean isDisposable) {
+        this.store = store;
+        mayExist = isDisposable || store instanceof PolledRegisters.Holder;
     }
 
-    /** Deletes it. Completes with whether it is gone. */
-    static CompletableFuture<Boolean> delete(ConfigurationStore store) {
+    /** Tries until the secret is gone. The node itself reports a store that fails. */
+    void deleteInBackground(Environment environment) {
+        if (mayExist) {
+            timer = environment.timers().every(ATTEMPT_SECONDS, TimeUnit.SECONDS, this::tryAgain);
+        }
+    }
+
+    private void tryAgain() {
+        if (attempt.getNow(false)) {
+            close();
+        } else if (attempt.isDone()) {
+            attempt = delete().exceptionally(failure -> false);
+        }
+    }
+
+    void close() {
+        timer.close();
+    }
+
+    /** Completes with whether the secret is gone. */
+    private CompletableFuture<Boolean> delete() {
         if (store instanceof PolledRegisters.Holder database) {
             return database.registers()
                     .change(

@@ -171,7 +171,7 @@ final class NodeDirectory implements Closeable {
             try (OfflineLog log = OfflineLog.own(staged)) {
                 log.changeLineage(lineage, epoch);
             }
-            OldPeersFile.createIfNew(directory);
+            OldPeersFile.writeEmpty(directory);
             leave(group, "'ha-admin recover' has restored this group from the archive, which had more");
             StoppedLogs.move(staged, of(group));
             logs.put(group, OfflineLog.own(of(group)));

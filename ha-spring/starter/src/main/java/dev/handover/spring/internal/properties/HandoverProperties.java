@@ -64,8 +64,7 @@ import org.springframework.util.unit.DataSize;
  * @param minInSync Least number of in-sync replicas; with fewer, writes are refused. The value of an existing group is
  *     raised to it, but never lowered. Default: 1.
  * @param spare Number of in-sync replicas that a write does not wait for, in groups of three and more: 0 or 1. See
- *     docs/operations/deploy.md#a-slow-or-failed-follower. Disposable instances always have 0. Default: 1, but 0
- *     with handover.max-feature-level.
+ *     docs/operations/deploy.md#a-slow-or-failed-follower. Disposable instances always have 0. Default: 1.
  * @param replicas Number of in-sync replicas of each group. The other instances stand by. See
  *     docs/operations/upgrades.md#standbys. Default: no limit, but 3 for instances without a data directory.
  * @param enabled Whether Handover is switched on.
@@ -120,8 +119,8 @@ import org.springframework.util.unit.DataSize;
  * @param maxPendingCommands Largest number of commands and reads in progress, for each group; further ones are refused.
  *     Default: 16384.
  * @param maxPendingSize Largest total size of the commands in progress, for each group. Default: 64MB.
- * @param maxFeatureLevel Highest feature level of this node. Set it on every node to keep the way back to an older
- *     release. See docs/operations/upgrades.md#roll-back. Default: the newest.
+ * @param maxFeatureLevel Highest feature level of this node. Set it on upgraded nodes to keep the way back to the
+ *     last release. See docs/operations/upgrades.md#roll-back. Default: the newest.
  * @param transferWhenSlow Whether this node gives its leaderships to other nodes when its disk, process or network is
  *     clearly slower than theirs. See docs/operations/upgrades.md#slow-leaders. Default: true.
  * @param otherSite All nodes of the other site, as 'b1=host1:7101,b2=host2:7101'. Set it on both sites. See

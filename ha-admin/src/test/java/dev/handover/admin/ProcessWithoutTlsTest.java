@@ -27,11 +27,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A tool with the secret does not believe a process that answers without TLS, as a voter of preview 12 does. */
+/** A tool does not believe a process that answers without TLS. */
 @Tag(Tier.SYSTEM)
-class OldVoterTest {
+class ProcessWithoutTlsTest {
     private static final NodeId A = NodeId.of("a");
     private static final String SECRET = "s".repeat(32);
 
@@ -82,28 +83,24 @@ class OldVoterTest {
                 null);
     }
 
-    @Test
-    void shouldGreetItOnlyWithoutTheSecret() throws IOException {
-        try (AdminClient client = client(SECRET)) {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldNotGreetIt(boolean hasSecret) throws IOException {
+        try (AdminClient client = client(hasSecret ? SECRET : "")) {
             assertThatThrownBy(() -> client.ask(A, GroupId.of("g"), AdminVerb.STATUS, ""))
-                    .hasMessageContaining("run ha-admin without HANDOVER_SECRET");
+                    .hasMessageContaining("does not speak TLS");
         }
         assertThat(plainRequests).hasValue(0);
-
-        AdminClient without = client("");
-        try (without) {
-            Await.until("it greets without TLS", () -> plainRequests.get() > 0);
-        }
     }
 
-    @Test
-    void shouldNotFollowItsDirections() {
-        Ran ran = Ran.with(
-                Map.of("HANDOVER_SECRET", SECRET), "", "status", "--address", "127.0.0.1:" + port.getLocalPort());
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldNotFollowItsDirections(boolean hasSecret) {
+        String address = "127.0.0.1:" + port.getLocalPort();
 
-        assertThat(ran.err())
-                .contains("--address 127.0.0.1:" + port.getLocalPort() + ": the process there does not speak TLS")
-                .contains("run ha-admin without HANDOVER_SECRET");
+        Ran ran = Ran.with(Map.of("HANDOVER_SECRET", hasSecret ? SECRET : ""), "", "status", "--address", address);
+
+        assertThat(ran.err()).contains("--address " + address + ": the other side does not speak TLS");
         assertThat(plainRequests).as("the inquiry that explains the failure").hasValue(1);
     }
 }
