@@ -8,7 +8,6 @@ import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,10 +36,6 @@ final class NodeInstance implements Instance {
         }
         node = builder.start();
         log = node.join(GroupId.of(group), numbers);
-    }
-
-    InetSocketAddress address() {
-        return node.address();
     }
 
     @Override

@@ -29,6 +29,11 @@ record Release(Path directory) {
         return new Release(ProjectFiles.lastRelease());
     }
 
+    /** Returns one release, also in the tiers that otherwise open only the data of the last one. */
+    static Release preview(int number) throws IOException {
+        return all().stream().filter(one -> one.preview() == number).findAny().orElseThrow();
+    }
+
     /** All that were recorded, the oldest first. */
     static List<Release> all() throws IOException {
         return ProjectFiles.releases().stream().map(Release::new).toList();
@@ -75,6 +80,11 @@ record Release(Path directory) {
     /** Returns whether it stores the operators' switches of breakers, as the releases from preview 12 on do. */
     boolean hasBreakerSwitches() {
         return preview() >= 12;
+    }
+
+    /** Returns whether two instances store their keys and the long lease, as in the releases from preview 13 on. */
+    boolean hasLongLeases() {
+        return preview() >= 13;
     }
 
     /** Returns a jar with all libraries. The first call on a machine builds it, which needs the git history. */

@@ -5,10 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.election.zookeeper.EmbeddedZooKeeper;
-import dev.handover.netty.internal.Inquiry;
 import dev.handover.replication.protocol.internal.FeatureLevels;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,8 +13,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,9 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tier.SYSTEM)
 @Tag(Tier.BUILT_RELEASE)
 class RollingUpgradeTest {
-    /** The newest feature level that the last release reaches by itself. */
-    private static final int RELEASED_LEVEL = FeatureLevels.BARRIER_REASON;
-
     private static final int DEFAULT = 0;
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -73,8 +65,7 @@ class RollingUpgradeTest {
 
     @Test
     void shouldLoseNothingOnTheWayToThisReleaseAndBack() throws Exception {
-        restartAll(name -> today(name, RELEASED_LEVEL)); // every node, as the others do not wait for one that is away
-        assertThat(running.values()).extracting(Instance::featureLevel).containsOnly(RELEASED_LEVEL);
+        restartAll(name -> today(name, FeatureLevels.LONG_LEASE));
 
         restartAll(this::released);
 
@@ -89,38 +80,6 @@ class RollingUpgradeTest {
         Await.until(
                 "the group uses the formats of this release",
                 () -> running.get("a").featureLevel() == FeatureLevels.NEWEST);
-        for (Instance instance : running.values()) {
-            Await.until("the old handshake is refused", LIMIT, () -> refusesOldHandshake((NodeInstance) instance));
-        }
-    }
-
-    private static boolean refusesOldHandshake(NodeInstance instance) {
-        try {
-            return Inquiry.ask(instance.address(), null, false, LIMIT).kind() == Inquiry.Kind.REFUSAL;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** The released leader answers before its record is committed. A follower of today applies only after that. */
-    @Test
-    void shouldHoldTheAnswersOfAReleasedLeaderUntilTheyAreRecorded() throws Exception {
-        int written = client.finish();
-        Instance follower = running.values().stream()
-                .filter(one -> !one.isLeader())
-                .findFirst()
-                .orElseThrow();
-        follower.close();
-        Instance next = today(follower.name(), RELEASED_LEVEL);
-        running.put(next.name(), next);
-        next.awaitReady();
-
-        for (int number = written; number < written + 20; number++) {
-            CompletableFuture<List<Integer>> applied =
-                    next.submit(Numbers.command(number)).thenApply(answer -> next.applied());
-            assertThat(applied.get(LIMIT.toSeconds(), TimeUnit.SECONDS)).contains(number);
-        }
-        assertThat(next.isLeader()).isFalse();
     }
 
     /** The leader last, as the manual says. */
@@ -140,7 +99,7 @@ class RollingUpgradeTest {
     }
 
     private Instance released(String name) throws Exception {
-        return released.start(name, "numbers", zooKeeper.connectString(), directory.resolve(name), RELEASED_LEVEL);
+        return released.start(name, "numbers", zooKeeper.connectString(), directory.resolve(name), DEFAULT);
     }
 
     private Instance today(String name, int maxFeatureLevel) {

@@ -66,7 +66,7 @@ final class SiteNode implements SiteInstance {
     /** Returns a node that keeps the way back to the last release. */
     static SiteNode withWayBack(
             String name, int port, String voters, String otherSite, boolean second, Path directory) {
-        HaNode.Builder builder = HaNode.builder(NodeId.of(name)).maxFeatureLevel(FeatureLevels.BARRIER_REASON);
+        HaNode.Builder builder = HaNode.builder(NodeId.of(name)).maxFeatureLevel(FeatureLevels.LONG_LEASE);
         return new SiteNode(builder.commandTimeout(Await.LIMIT), port, voters, otherSite, second, directory);
     }
 

@@ -23,6 +23,8 @@ final class StoredDatabase {
     static final String CLOSED = "closed.sql";
     /** While an instance runs, which is what a kill leaves. */
     static final String RUNNING = "running.sql";
+    /** While two instances run, whose leader has the long store lease. From preview 13 on. */
+    static final String PAIR = "pair.sql";
     /** While the instance after that kill waits, and has stored for how long. From preview 9 on. */
     static final String WAITING = "waiting.sql";
     /** The last token of a lock, the epoch of the job, and the id of each session, one on each line. */
@@ -64,6 +66,11 @@ final class StoredDatabase {
             }
             Thread.sleep(ARCHIVED_MILLIS);
             execute(database, "SCRIPT NOPASSWORDS TO", directory.resolve(RUNNING));
+            try (DatabaseInstance second = new DatabaseNode(database, directory.resolveSibling("temporary"))) {
+                Await.until("two in sync", () -> second.inSync() == 2);
+                Thread.sleep(ARCHIVED_MILLIS);
+                execute(database, "SCRIPT NOPASSWORDS TO", directory.resolve(PAIR));
+            }
         }
         execute(database, "SCRIPT NOPASSWORDS TO", directory.resolve(CLOSED));
         Files.write(directory.resolve(PROMISED), promised);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.replication.HaNode;
+import dev.handover.replication.protocol.internal.FeatureLevels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,11 +54,12 @@ class StoredDatabaseTest {
     }
 
     static Stream<Arguments> dumps() throws IOException {
-        return Release.withDatabase().stream()
-                .flatMap(release -> Stream.of(StoredDatabase.CLOSED, StoredDatabase.RUNNING, StoredDatabase.WAITING)
-                        .filter(script -> !script.equals(StoredDatabase.WAITING)
-                                || (release.hasRestartWaits() && Tier.isMatrix()))
-                        .map(script -> Arguments.of(release, script)));
+        return Release.withDatabase().stream().flatMap(release -> Stream.of(
+                        StoredDatabase.CLOSED, StoredDatabase.RUNNING, StoredDatabase.PAIR, StoredDatabase.WAITING)
+                .filter(script -> !script.equals(StoredDatabase.PAIR) || (release.hasLongLeases() && Tier.isMatrix()))
+                .filter(script ->
+                        !script.equals(StoredDatabase.WAITING) || (release.hasRestartWaits() && Tier.isMatrix()))
+                .map(script -> Arguments.of(release, script)));
     }
 
     @ParameterizedTest
@@ -84,11 +86,13 @@ class StoredDatabaseTest {
                 running.add(earlier.call());
             }
             writeAndCheckAll();
-            replaceAll(() -> new DatabaseNode(HaNode.builder().maxFeatureLevel(4), database, newHost()));
+            replaceAll(() ->
+                    new DatabaseNode(HaNode.builder().maxFeatureLevel(FeatureLevels.LONG_LEASE), database, newHost()));
             replaceAll(earlier);
 
             stop();
-            running.add(new DatabaseNode(HaNode.builder().maxFeatureLevel(4), database, newHost()));
+            running.add(
+                    new DatabaseNode(HaNode.builder().maxFeatureLevel(FeatureLevels.LONG_LEASE), database, newHost()));
             writeAndCheckAll();
             stop();
             running.add(earlier.call());
@@ -99,7 +103,7 @@ class StoredDatabaseTest {
 
     @Test
     @Tag(Tier.OLD_RELEASES)
-    void shouldLeadInTurnWithANodeThatWritesThrough() throws Exception {
+    void shouldLeadInTurnWithANodeOfTheLastRelease() throws Exception {
         try (ReleasedLibraries released = new ReleasedLibraries()) {
             running.add(released.startDisposable(database, newHost()));
             writeAndCheckAll();

@@ -93,9 +93,11 @@ final class StoredSites implements AutoCloseable {
     }
 
     /** Returns what the {@code ha-admin} on the class path prints of a site. */
-    String status(List<String> site, boolean hasSecret) {
-        Program admin = Program.java(AdminMain.class).with("status", "--voters", voters(site));
-        return (hasSecret ? admin : admin.env("HANDOVER_SECRET", "")).run().output();
+    String status(List<String> site) {
+        return Program.java(AdminMain.class)
+                .with("status", "--voters", voters(site))
+                .run()
+                .output();
     }
 
     /** Switches with the {@code ha-admin} on the class path. A switch that is refused has changed nothing. */

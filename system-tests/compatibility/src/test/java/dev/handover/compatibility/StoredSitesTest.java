@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
 import dev.handover.Tier;
+import dev.handover.replication.storage.internal.OldPeersFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -73,7 +74,9 @@ class StoredSitesTest {
             long token = 0;
 
             for (String upgraded : ALL) { // the following site first, as the manual says
-                sites.restart(upgraded, SiteNode::new);
+                Files.deleteIfExists(OldPeersFile.in(directory.resolve(upgraded))); // as after maxFeatureLevel there
+                sites.restart(upgraded, SiteNode::withWayBack);
+                assertThat(sites.answersStrangers(upgraded)).as(upgraded).isFalse();
                 for (String name : FIRST) {
                     sites.node(name).write(written++);
                     long next = sites.node(name).nextToken();
@@ -82,17 +85,14 @@ class StoredSitesTest {
                 }
                 assertAllHave(sites, written);
                 sites.node(upgraded).snapshot();
-                if (upgraded.equals("a1") || upgraded.equals("a2")) { // the secret serves once most voters are upgraded
-                    assertThat(sites.status(FIRST, upgraded.equals("a2"))).containsPattern("a3.*(LEADER|FOLLOWER)");
-                }
+                assertThat(sites.status(FIRST)).containsPattern("a3.*(LEADER|FOLLOWER)");
             }
-            for (String name : ALL) {
-                Await.until(name + " refuses the old handshake", () -> !sites.answersStrangers(name));
+            for (String back : ALL) {
+                sites.restart(back, released::startOnSite);
+                assertThat(sites.answersStrangers(back)).as(back).isFalse();
+                sites.node("a1").write(written++);
             }
-            for (String name : ALL) {
-                sites.restart(name, SiteNode::withWayBack);
-            }
-            sites.restart("a1", released::startOnSite);
+            sites.restart("b2", SiteNode::new);
             sites.switchSites(FIRST, SECOND);
             sites.node("b1").write(written++);
 

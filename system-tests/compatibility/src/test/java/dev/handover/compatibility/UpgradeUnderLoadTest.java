@@ -96,13 +96,13 @@ class UpgradeUnderLoadTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"defaults", "write-through", "an archive in place of the table"})
+    @ValueSource(strings = {"defaults", "no write-through", "an archive"})
     void shouldLoseNothingOnceAllAreUpgraded(String before) throws Exception {
         Path archive = before.startsWith("an archive") ? Files.createDirectory(directory.resolve("archive")) : null;
         Start today = (source, host) -> new DatabaseNode(source, host, true, archive);
         try (ReleasedLibraries released = new ReleasedLibraries()) {
-            Start earlier =
-                    (source, host) -> released.startDisposable(source, host, before.equals("write-through"), archive);
+            Start earlier = (source, host) ->
+                    released.startDisposable(source, host, !before.equals("no write-through"), archive);
             add(earlier);
             add(earlier);
             replaceOne(today);
@@ -114,7 +114,7 @@ class UpgradeUnderLoadTest {
     }
 
     @Test
-    void shouldLetTheLastReleaseContinueFromTodaysLeaderUntilTheUpgradeIsComplete() throws Exception {
+    void shouldLetTheLastReleaseContinueFromTodaysLeader() throws Exception {
         try (ReleasedLibraries released = new ReleasedLibraries()) {
             Start earlier = (source, host) -> released.startDisposable(source, host, true, null);
             DatabaseInstance old = add(earlier);
