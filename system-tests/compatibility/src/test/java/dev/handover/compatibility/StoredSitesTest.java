@@ -92,7 +92,7 @@ class StoredSitesTest {
                 assertThat(sites.answersStrangers(back)).as(back).isFalse();
                 sites.node("a1").write(written++);
             }
-            sites.restart("b2", SiteNode::new);
+            sites.restart("b1", SiteNode::new);
             sites.switchSites(FIRST, SECOND);
             sites.node("b1").write(written++);
 

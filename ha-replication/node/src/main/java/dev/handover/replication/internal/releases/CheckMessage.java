@@ -16,7 +16,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message about the check of commands. It travels as a chunk of a snapshot with a fixed id, as in preview 12.
+ * A message about the check of commands. It travels as a chunk of a snapshot with a fixed id, as in the last release.
  * Later releases may append fields and add kinds; both are ignored.
  *
  * <pre>
