@@ -13,6 +13,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,8 +101,13 @@ final class Authentication {
     private SslHandler handler(Keys keys) {
         SslHandler handler = new BackgroundTlsHandler(keys.engine(dialled != null), channel, shared.handshakes());
         handler.handshakeFuture().addListener(handshake -> {
-            if (handshake.isSuccess()) {
-                secured(keys, (X509Certificate) handler.engine().getSession().getPeerCertificates()[0]);
+            try {
+                if (handshake.isSuccess()) {
+                    secured(keys, (X509Certificate)
+                            handler.engine().getSession().getPeerCertificates()[0]);
+                }
+            } catch (SSLPeerUnverifiedException e) {
+                channel.close(); // Netty also reports a success if the other side cancels the handshake
             }
         });
         return handler;
@@ -164,7 +170,7 @@ final class Authentication {
         return true;
     }
 
-    /** Finds out whether the other side may speak as this node, now or later on the event loop. */
+    /** Finds out whether the other side may speak as this node, now or later on the event loop, unless the connection ends. */
     void admit(NodeId speaker, Consumer<Boolean> verdict) {
         Keys keys = credentials.keys();
         X509Certificate certificate = shown;
@@ -177,7 +183,7 @@ final class Authentication {
         } else if (certificate != null) {
             judge(keys, certificate, speaker, noting);
         } else {
-            noting.accept(false);
+            channel.close(); // a connection that has ended during its handshake still decrypts what it had received
         }
     }
 
