@@ -21,13 +21,8 @@ record Credentials(@Nullable Tls tls, @Nullable Keys keys, @Nullable PeerTrust t
 
     /** The key that this process has made. */
     record Keys(ProcessKey own, SSLContext context, PeerTrust trust) {
-        /** The engine names no host, so no session is resumed: each connection proves its key. */
         SSLEngine engine(boolean dials) {
-            SSLEngine engine = context.createSSLEngine();
-            engine.setUseClientMode(dials);
-            engine.setNeedClientAuth(true);
-            engine.setEnabledProtocols(new String[] {"TLSv1.3"});
-            return engine;
+            return ProcessKey.engine(context, dials);
         }
     }
 

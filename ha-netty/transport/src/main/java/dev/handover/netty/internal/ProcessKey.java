@@ -14,11 +14,13 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.util.HexFormat;
+import java.util.List;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509TrustManager;
@@ -48,6 +50,8 @@ public final class ProcessKey {
 
     private static final X500Principal SUBJECT = new X500Principal("CN=Handover process");
     private static final String HMAC = "HmacSHA256";
+
+    private static volatile boolean jvmSpeaksTls;
 
     private final @Nullable String secret;
     private final PrivateKey privateKey;
@@ -133,16 +137,45 @@ public final class ProcessKey {
      *
      * @param acceptsAnyKey whether the caller judges the other side's key after the handshake. Otherwise, the handshake
      *     fails unless {@link #trusts} holds
+     * @throws IllegalStateException if this JVM cannot speak the TLS of the nodes
      */
     public SSLContext context(boolean acceptsAnyKey) {
         try {
             SSLContext context = SSLContext.getInstance("TLSv1.3");
             Managers managers = new Managers(acceptsAnyKey);
             context.init(new KeyManager[] {managers}, new TrustManager[] {managers}, null);
+            if (!jvmSpeaksTls) {
+                TrialHandshake.run(engine(context, true), engine(context, false));
+                jvmSpeaksTls = true;
+            }
             return context;
         } catch (GeneralSecurityException e) {
             throw unsupported(e);
+        } catch (SSLException e) {
+            throw restricted(e);
         }
+    }
+
+    /** Returns the engine of one connection. It names no host, so no session is resumed: each one proves its key. */
+    public static SSLEngine engine(SSLContext context, boolean dials) {
+        SSLEngine engine = context.createSSLEngine();
+        engine.setUseClientMode(dials);
+        engine.setNeedClientAuth(true);
+        engine.setEnabledProtocols(new String[] {"TLSv1.3"});
+        return engine;
+    }
+
+    private static IllegalStateException restricted(SSLException cause) {
+        List<String> settings = System.getProperties().stringPropertyNames().stream()
+                .filter(name -> name.startsWith("jdk.tls."))
+                .sorted()
+                .map(name -> name + "=" + System.getProperty(name))
+                .toList();
+        return new IllegalStateException(
+                "this JVM cannot speak the TLS 1.3 that nodes use with each other (" + cause.getMessage() + "). Allow"
+                        + " a cipher suite such as TLS_AES_256_GCM_SHA384, and ecdsa_secp256r1_sha256. Check the"
+                        + " security property jdk.tls.disabledAlgorithms, and the system properties " + settings,
+                cause);
     }
 
     private static IllegalStateException unsupported(GeneralSecurityException cause) {
