@@ -170,7 +170,7 @@ final class Authentication {
         return true;
     }
 
-    /** Finds out whether the other side may speak as this node, now or later on the event loop, unless the connection ends. */
+    /** Finds out whether the other side may speak as this node, on the event loop, unless the connection ends. */
     void admit(NodeId speaker, Consumer<Boolean> verdict) {
         Keys keys = credentials.keys();
         X509Certificate certificate = shown;

@@ -37,7 +37,7 @@ class StoredSecretTest {
         try (Connection connection = database.getConnection();
                 Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(
-                        "SELECT name FROM handover_store WHERE name = STRINGTOUTF8('secret') AND length(content) > 0")) {
+                        "SELECT name FROM handover_store WHERE name = STRINGTOUTF8('secret') AND content <> X''")) {
             return rows.next();
         }
     }

@@ -37,7 +37,7 @@ public interface PeerTrust extends Supplier<List<byte[]>> {
     /** Completes within a few seconds with whether this node has announced the key. Never fails. */
     CompletableFuture<Boolean> isAnnounced(NodeId node, String fingerprint);
 
-    /** Returns nothing. A trust is a supplier only to fit {@code Transport.requireSecret}, which users' wrappers have. */
+    /** Returns nothing. A trust is a supplier only because users' transports override {@code requireSecret}. */
     @Override
     default List<byte[]> get() {
         return List.of();

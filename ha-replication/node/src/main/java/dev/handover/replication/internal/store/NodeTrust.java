@@ -76,7 +76,7 @@ public final class NodeTrust implements PeerTrust {
         }
     }
 
-    /** Removes what would admit strangers after a return to the last release. Call it when the transport has started. */
+    /** Removes what would admit strangers after a roll-back. Call it when the transport has started. */
     public void start() {
         if (isUsed && hasDisk) { // on any store, because voters or a second site may be added later
             try {
