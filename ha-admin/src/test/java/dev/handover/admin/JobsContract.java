@@ -8,6 +8,7 @@ import dev.handover.GroupId;
 import dev.handover.Tier;
 import dev.handover.guard.Guard;
 import dev.handover.jobs.Jobs;
+import dev.handover.jobs.internal.JobBoard;
 import dev.handover.netty.NettyTransport;
 import dev.handover.netty.ops.OpsServer;
 import dev.handover.ops.OpsModel;
@@ -53,6 +54,8 @@ abstract class JobsContract {
     /** The node of each run of the job {@code tick}. */
     private final List<HaNode> ticks = new CopyOnWriteArrayList<>();
 
+    private UnaryOperator<HaNode.Builder> settings = UnaryOperator.identity();
+
     /** Sets the store, in which the cluster is called {@code shop}. */
     abstract HaNode.Builder withStore(HaNode.Builder builder);
 
@@ -65,7 +68,7 @@ abstract class JobsContract {
     }
 
     HaNode start() {
-        HaNode node = withStore(HaNode.builder())
+        HaNode node = withStore(settings.apply(HaNode.builder()))
                 .temporaryDirectory(directory)
                 .transport(NettyTransport.listen("127.0.0.1", 0))
                 .start();
@@ -244,6 +247,30 @@ abstract class JobsContract {
         assertThatThrownBy(() -> Await.get(release.check("blue"))).hasMessageContaining("closed");
         Await.until("its threads have ended", () -> Thread.getAllStackTraces().keySet().stream()
                 .noneMatch(thread -> thread.getName().contains(node.id().value())));
+    }
+
+    @Test
+    void shouldLetANewInstanceWaitForARunThatOutlastsItsNode() throws Exception {
+        CompletableFuture<Void> mayReturn = new CompletableFuture<>();
+        settings = builder -> builder.jobGracePeriod(Duration.ofMillis(50))
+                .jobPatience(Duration.ofSeconds(1))
+                .drainTimeout(Duration.ofSeconds(1));
+        HaNode old = start();
+        Jobs.recurring(old, "tick").fixedDelay(Duration.ofMillis(50)).execute(run -> {
+            ticks.add(old);
+            mayReturn.join();
+        });
+        Await.until("a run", () -> !ticks.isEmpty());
+        old.close();
+
+        HaNode next = ticking(start());
+        JobBoard board = JobBoard.of(next);
+        Await.until("it knows of the run", () -> board.job("tick").hangsOn() != null);
+        assertThat(ticks).containsOnly(old);
+
+        mayReturn.complete(null);
+        awaitTick(next::equals);
+        Await.get(old.internals().ended());
     }
 
     @Test

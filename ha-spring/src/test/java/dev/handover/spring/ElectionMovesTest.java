@@ -14,9 +14,12 @@ import dev.handover.spring.internal.bluegreen.BlueGreenAutoConfiguration;
 import dev.handover.spring.internal.methods.LeadershipSources;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,6 +45,7 @@ class ElectionMovesTest {
 
     private Memory memory;
     private EmbeddedZooKeeper zooKeeper;
+    private String[] settings = {};
 
     enum Election {
         NODE,
@@ -158,6 +162,45 @@ class ElectionMovesTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void shouldBeginNoCallBesideOneThatOutlastsItsContext(Election election) {
+        settings = new String[] {
+            "handover.job-grace-period=100ms", "handover.job-patience=2s", "handover.drain-timeout=500ms"
+        };
+        withTwo(election, "blue", (first, second) -> {
+            HaNode node = first.getBean(HaNode.class);
+            Work work = first.getBean(Work.class);
+            CompletableFuture<Void> mayReturn = new CompletableFuture<>();
+            Run outlasting = new Run(() -> {
+                Callable<?> interruptible = DURING_RUN.get();
+                DURING_RUN.set(() -> {
+                    try {
+                        return interruptible.call();
+                    } finally {
+                        mayReturn.join();
+                    }
+                });
+                work.bill();
+            });
+            first.close();
+
+            Work next = second.getBean(Work.class);
+            List<Boolean> overlaps = new CopyOnWriteArrayList<>();
+            DURING_RUN.set(() -> overlaps.add(!mayReturn.isDone()));
+            mayReturn.completeOnTimeout(null, 4, TimeUnit.SECONDS); // twice the silence for which others wait
+            Await.until("the other instance has the job", () -> {
+                next.bill();
+                return !overlaps.isEmpty();
+            });
+            DURING_RUN.remove();
+
+            assertThat(overlaps).containsExactly(false);
+            assertThat(outlasting.finish()).isEqualTo("InterruptedException");
+            Await.get(node.internals().ended());
+        });
+    }
+
     private void withTwo(Election election, String secondColour, Story story) {
         run(election, "a", "blue", first -> {
             awaitLead(first);
@@ -199,6 +242,7 @@ class ElectionMovesTest {
                         "handover.blue-green.bake-time=200ms",
                         "handover.blue-green.min-requests=0",
                         "handover.blue-green.balancer-delay=0s")
+                .withPropertyValues(settings)
                 .run(context -> {
                     AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
                     test.accept(context.getSourceApplicationContext());

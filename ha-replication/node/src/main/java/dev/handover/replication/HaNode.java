@@ -132,6 +132,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
         }
         Replica replica = runtime.membership().join(group, stateMachine);
         replica.shutdown().leaderWork().holdBackWhile(() -> runtime.colours().whyJobWaits(group));
+        replica.shutdown().leaderWork().delayTasksWhile(internals().jobs().lingering()::isAnywhere);
         replica.shutdown().leaderWork().setContactAge(new LeaderContact(replica)::ageNanos);
         LocalLog log = new LocalLog(runtime, replica, stateMachine);
         replica.appliedState().outbox().connect(new OutboxLink(replica, log.leadership()));
@@ -471,11 +472,14 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      * there is none, and submitted commands are answered. This blocks for at most five times {@link
      * Builder#drainTimeout}, and for {@link Builder#jobPatience} if a job ignores its interrupt. The last disposable
      * node also completes the archive, while that advances and for up to ten minutes. This method also closes the last
-     * in-sync copy of a group, unlike {@link #stop}. All futures complete, and no thread remains, except that of a task
-     * which ignores its interrupt. Closing twice has no effect. On one of the node's own threads (in a state machine or
-     * a listener) it begins the closing and returns.
+     * in-sync copy of a group, unlike {@link #stop}. All futures complete, and no thread remains. Closing twice has no
+     * effect. On one of the node's own threads (in a state machine or a listener) it begins the closing and returns.
      *
      * <p>Before those times, the run of a scheduled job has the {@link Builder#jobGracePeriod}, by default 20 s.
+     *
+     * <p>If a run or a leader task has not returned by then, this method still returns. The node keeps its port, its
+     * data directory, its store and that election on daemon threads, so that no other instance begins the same work.
+     * It releases them when the work returns.
      *
      * <p>This is the usual way to end a node. Call {@link #prepareClose} before it if a server must finish its requests
      * in between. To keep the node running while others lead, call {@link #drain()} instead.

@@ -188,7 +188,10 @@ final class WorkingFleet implements AutoCloseable {
             begun.add(run);
             running.add(run);
             long nanos = Duration.ofSeconds(longestSeconds).toNanos();
-            boolean wasInterrupted = work(random.nextLong(nanos / 2, nanos), ignoresInterrupts);
+            // A billing that outlasted a stop and was then repeated would overtake its next tick.
+            boolean wasInterrupted = work(
+                    random.nextLong(nanos / 2, nanos),
+                    () -> ignoresInterrupts && (pods.contains(this) || !name.equals("billing")));
             running.remove(run);
             boolean isStopping = !pods.contains(this);
             boolean mayBeCut = isRejected || (isStopping && simulator.nowNanos() - stopNanos >= GRACE.toNanos());
@@ -199,11 +202,10 @@ final class WorkingFleet implements AutoCloseable {
             }
         }
 
-        /** A run that ignored the interrupt of a stop could overlap with the next one, as the manual says. */
-        private boolean work(long nanos, boolean ignoresInterrupts) {
+        private boolean work(long nanos, BooleanSupplier ignoresInterrupts) {
             long end = process.nanoTime() + nanos;
             boolean wasInterrupted = false;
-            while (process.nanoTime() < end && ((ignoresInterrupts && pods.contains(this)) || !wasInterrupted)) {
+            while (process.nanoTime() < end && (ignoresInterrupts.getAsBoolean() || !wasInterrupted)) {
                 process.park(end - process.nanoTime());
                 wasInterrupted |= Thread.interrupted();
             }
@@ -257,6 +259,8 @@ final class WorkingFleet implements AutoCloseable {
                     pod.stopNanos = simulator.nowNanos();
                     pod.receipts.end(JobEngine.End.STOPPED);
                     pod.node.close();
+                    pod.process.park(Duration.ofSeconds(random.nextInt(3) * 10L).toNanos()); // other hooks
+                    running.removeIf(run -> run.pod == pod);
                     pod.process.kill();
                 })
                 .start();

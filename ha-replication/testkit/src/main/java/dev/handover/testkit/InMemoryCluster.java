@@ -410,6 +410,7 @@ public final class InMemoryCluster<M extends StateMachine> implements AutoClosea
         Member<M> member = remove(node);
         letGoOn(member);
         member.node.close();
+        TestNodes.crash(member.node); // the end of the process also ends what has outlasted the stop
         ended(node, member);
         takeSnapshotsSometimes();
     }

@@ -21,6 +21,7 @@ import dev.handover.spring.internal.lifecycle.GatedAvailability;
 import dev.handover.spring.internal.lifecycle.HandoverLifecycle;
 import dev.handover.spring.internal.lifecycle.ManagedLog;
 import dev.handover.spring.internal.lifecycle.NodeElections;
+import dev.handover.spring.internal.lifecycle.NodeResources;
 import dev.handover.spring.internal.lifecycle.PartitionGroups;
 import dev.handover.spring.internal.lifecycle.ReadinessGate;
 import dev.handover.spring.internal.lifecycle.ReplicatedLogRegistrar;
@@ -233,7 +234,11 @@ public final class HandoverAutoConfiguration {
             archive(properties, archiveStore, database, environment).ifPresent(builder::archive);
         }
         try {
-            return checked("handover", builder::start);
+            HaNode node = checked("handover", builder::start);
+            if (voters == null && settings.usesDatabase()) {
+                database.getObject().keepUntil(node.internals().ended());
+            }
+            return node;
         } catch (UncheckedIOException e) {
             throw cannotStart(properties, e);
         }
@@ -318,6 +323,11 @@ public final class HandoverAutoConfiguration {
     @Bean
     RunningJobs handoverRunningJobs() {
         return new RunningJobs();
+    }
+
+    @Bean
+    static NodeResources handoverNodeResources() {
+        return new NodeResources();
     }
 
     @Bean

@@ -41,8 +41,8 @@ public final class JobLeadership {
 
     private static final String CUT = "{}: the stop interrupts a run after its grace period of {}. To let it finish,"
             + " raise handover.job-grace-period (in plain Java, jobGracePeriod), and your platform's time for a stop";
-    private static final String OVERLAPS = "A job of '{}' has not returned within {} of its interrupt, and may overlap"
-            + " with the next leader's. Let it end on an interrupt or check Leading.isValid() between its steps, or"
+    private static final String OUTLASTS = "A job of '{}' has not returned within {} of its interrupt, and the next"
+            + " leader waits for it. Let it end on an interrupt or check Leading.isValid() between its steps, or"
             + " raise handover.job-grace-period (in plain Java, jobGracePeriod)";
 
     /**
@@ -349,6 +349,11 @@ public final class JobLeadership {
         return within(limit, calls.stream().map(ElectionRuns.Run::ended).toList());
     }
 
+    /** Completes when the present calls on other threads have ended, however long that takes. */
+    public CompletableFuture<Void> whenReturned() {
+        return ElectionRuns.whenEnded(runs.awaited(Move.TRANSFER, Thread.currentThread()));
+    }
+
     /** Returns whether a stop is in progress. */
     public boolean isSuspended() {
         return (phase.get() & 1) != 0;
@@ -378,7 +383,7 @@ public final class JobLeadership {
                 })
                 .thenCompose(hasEnded -> {
                     if (!hasEnded) {
-                        LOG.warn(OVERLAPS, name, limit);
+                        LOG.warn(OUTLASTS, name, limit);
                     }
                     return release();
                 });

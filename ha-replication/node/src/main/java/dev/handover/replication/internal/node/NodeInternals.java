@@ -135,6 +135,11 @@ public final class NodeInternals {
         return runtime.shutdown().parts().add(part);
     }
 
+    /** Completes when the node no longer needs its store. A run that outlasts the node's close delays that. */
+    public CompletableFuture<?> ended() {
+        return runtime.shutdown().ended();
+    }
+
     /** For tests: ends the node as SIGKILL ends a process. It notifies no other node, and syncs nothing. */
     public void crash() {
         runtime.shutdown().crash();

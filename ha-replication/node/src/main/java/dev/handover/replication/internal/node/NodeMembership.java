@@ -189,6 +189,16 @@ public final class NodeMembership {
         }
     }
 
+    /** Announces an attribute also while the node closes. Completes when other nodes can read it. */
+    CompletableFuture<Void> lastHint(String name) {
+        lock.lock();
+        try {
+            return hints.put(name, "true") == null ? announce() : CompletableFuture.completedFuture(null);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     public boolean isDraining() {
         return draining;
     }

@@ -9,6 +9,7 @@ import dev.handover.internal.Environment;
 import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.replica.LeaderWork;
 import dev.handover.replication.internal.replica.Replica;
+import dev.handover.replication.internal.runs.ElectionRuns;
 import dev.handover.replication.internal.runs.JobPort;
 import dev.handover.replication.internal.runs.LingeringRuns;
 import dev.handover.replication.internal.settings.ReplicaLimits;
@@ -36,6 +37,10 @@ import org.slf4j.Logger;
  * Stops single groups of a node, or the node with all of them. It first ends leaderships and answers callers, then
  * closes connections, then ends the threads and closes what they use. Each step has a time limit, so closing always
  * ends. Any thread.
+ *
+ * <p>A run or a leader task can outlast these limits. The node is then closed for the application, but stays connected
+ * and in that election until the work returns. So the other instances wait for it as in any other move, and a new one
+ * cannot begin without asking this node.
  */
 public final class NodeShutdown {
     private static final Logger LOG = Loggers.of("dev.handover.replication.internal.node.NodeRuntime");
@@ -52,6 +57,10 @@ public final class NodeShutdown {
     private final DependentParts parts = new DependentParts();
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+    private final AtomicBoolean ending = new AtomicBoolean();
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    /** Whether the node is about to close. Spring leaves the groups before that. */
+    private volatile boolean isStopping;
 
     NodeShutdown(NodeRuntime node) {
         this.node = node;
@@ -69,7 +78,8 @@ public final class NodeShutdown {
                         node.runs().all().values(),
                         list -> node.connected()
                                 .forEach(peer -> node.transport().send(peer, list)),
-                        peer -> node.peers().hasEnded(peer)));
+                        peer -> node.peers().hasEnded(peer),
+                        () -> node.peers().members()));
     }
 
     public JobPort jobs() {
@@ -85,15 +95,17 @@ public final class NodeShutdown {
         return closing.get();
     }
 
+    /** Completes when the node has closed its transport and store, which work that outlasts a stop delays. */
+    public CompletableFuture<?> ended() {
+        return ended;
+    }
+
     // ---- single groups
 
     /** Stops groups in order, together. Blocks, except on one of the node's own threads, where it only begins. */
     public void leave(List<Replica> replicas) {
         replicas.forEach(this::closedByThisThread);
-        ClosingThread.run(environment, threadName(), !node.isOwnThread(), () -> {
-            stopAll(replicas, () -> {});
-            leaveNow(replicas);
-        });
+        ClosingThread.run(environment, threadName(), !node.isOwnThread(), () -> stopAndLeave(replicas, () -> {}));
     }
 
     public void leave(Replica replica) {
@@ -111,13 +123,28 @@ public final class NodeShutdown {
     }
 
     /** Stops the replicas in parallel. */
-    private void stopAll(Collection<Replica> leaving, Runnable afterJobs) {
+    private void stopAndLeave(Collection<Replica> replicas, Runnable afterJobs) {
         List<CompletableFuture<Void>> deliveries =
-                leaving.stream().map(this::finishDelivery).toList();
-        CompletableFuture<?> runs = stopJobs(leaving, any -> true);
-        endTasks(leaving, Long.MAX_VALUE);
+                replicas.stream().map(this::finishDelivery).toList();
+        CompletableFuture<?> runs = stopJobs(replicas, any -> true);
+        endTasks(replicas, Long.MAX_VALUE);
         environment.join(runs);
         deliveries.forEach(environment::join);
+        List<Replica> leaving = new ArrayList<>();
+        for (Replica replica : replicas) {
+            LeaderWork work = replica.shutdown().leaderWork();
+            boolean outlasts = !announceUnfinished(replica).isEmpty() && isStopping;
+            if (outlasts && work.lease().patience().isZero()) { // a new leader may begin before it has the list
+                await(node.membership().lastHint(LingeringRuns.ATTRIBUTE), STOP_MARGIN);
+            }
+            if (outlasts && isRunningElection(replica)) {
+                work.onlyHandOver();
+                work.endListeners();
+                giveAway(replica);
+            } else {
+                leaving.add(replica);
+            }
+        }
         afterJobs.run();
         releaseLocks(leaving);
         List<Replica> inSync = leaving.stream()
@@ -130,6 +157,37 @@ public final class NodeShutdown {
             inSync.forEach(this::awaitStopped);
             return inSync.stream().map(Replica::group).toList();
         });
+        leaveNow(leaving);
+    }
+
+    private static boolean isRunningElection(Replica replica) {
+        return !replica.guarantees().hasState() && replica.endReason() == null;
+    }
+
+    /** Returns the work that the stop has waited for in vain, and lets the next leader wait for it. */
+    private List<ElectionRuns.Run> announceUnfinished(Replica replica) {
+        List<ElectionRuns.Run> unfinished =
+                replica.shutdown().leaderWork().runs().unfinished();
+        jobs.lingering().outlast(unfinished);
+        return unfinished;
+    }
+
+    /**
+     * Transfers the leadership from now on. An election stays while work without a schedule continues, because the next
+     * leader may not wait for that. It waits for no such call, and in the last release for no task.
+     */
+    private void prepareStop(Replica replica, CompletableFuture<Void> done, Duration timeout) {
+        List<ElectionRuns.Run> awaited = announceUnfinished(replica).stream()
+                .filter(run -> !run.isScheduled() && isRunningElection(replica))
+                .toList();
+        ElectionRuns.whenEnded(awaited).thenRun(() -> {
+            if (!node.loop().tryRun(() -> replica.shutdown().prepareStop(done, timeout.toNanos()))) {
+                done.complete(null); // the node is closed
+            }
+        });
+        if (!awaited.isEmpty()) {
+            done.complete(null);
+        }
     }
 
     /** Announces the stop, and ends the jobs. While a run finishes, each other group moves when it is idle. */
@@ -162,8 +220,9 @@ public final class NodeShutdown {
     /** No job comes back here. A state machine may, because the run can need it after all other nodes have stopped. */
     private void giveAway(Replica replica) {
         if (!replica.guarantees().hasState()) {
-            node.loop().tryRun(() -> replica.shutdown().prepareStop(new CompletableFuture<>(), 0));
+            prepareStop(replica, new CompletableFuture<>(), Duration.ZERO);
         } else if (replica.endReason() == null && node.runs().hasCalls()) {
+            announceUnfinished(replica);
             if (replica.status().role().leads()
                     && !ReplicaLimits.heirs(replica.status()).isEmpty()) {
                 replica.calls().leadershipTransfers().ask(null);
@@ -297,6 +356,7 @@ public final class NodeShutdown {
 
     /** Transfers the leadership of these groups at the same time, as far as other nodes can take it. */
     public CompletableFuture<Void> prepareClose(Duration timeout, Predicate<GroupId> groups) {
+        isStopping = true;
         List<CompletableFuture<Void>> all = new ArrayList<>();
         for (Replica replica : node.replicas()) {
             announceStop(replica);
@@ -304,11 +364,8 @@ public final class NodeShutdown {
                 continue;
             }
             CompletableFuture<Void> done = new CompletableFuture<>();
-            Runnable prepare = () -> replica.shutdown().prepareStop(done, timeout.toNanos());
             all.add(endWork(replica, timeout).thenCompose(finished -> {
-                if (!node.loop().tryRun(prepare)) {
-                    done.complete(null); // the node is closed
-                }
+                prepareStop(replica, done, timeout);
                 return done;
             }));
         }
@@ -366,19 +423,51 @@ public final class NodeShutdown {
     }
 
     private void closeNow() {
+        isStopping = true;
         endWatches();
         try {
             CompletableFuture<?> unlisted = jobs.leave();
-            stopAll(node.replicas(), () -> {
-                node.storeWatch().end(); // without its beats, the wait for a run would count as a pause (R25)
+            stopAndLeave(List.copyOf(node.replicas()), () -> {
+                // Jobs can also follow an election that is no group.
+                node.runs().all().values().forEach(runs -> jobs.lingering().outlast(runs.unfinished()));
+                if (jobs.lingering().outlasting().isEmpty()) {
+                    node.storeWatch().end(); // without its beats, the wait for a run would count as a pause (R25)
+                }
                 parts.close(); // blue-green holds jobs back until they have ended
             });
-            leaveNow(List.copyOf(node.replicas()));
+            environment.join(unlisted);
+        } finally {
+            endAfter(jobs.lingering().outlasting());
+        }
+    }
+
+    private void endAfter(List<ElectionRuns.Run> outlasting) {
+        if (outlasting.isEmpty()) {
+            end();
+            return;
+        }
+        LOG.info(
+                "[{}] is closed, but keeps its port and its store until its jobs and tasks have returned, or the"
+                        + " process ends",
+                node.self());
+        ElectionRuns.whenEnded(outlasting)
+                .thenRun(() -> environment.newThread(threadName(), this::end).start());
+        closed.complete(true);
+    }
+
+    private void end() {
+        if (!ending.compareAndSet(false, true)) {
+            return;
+        }
+        try {
+            jobs.lingering().announce();
+            if (!node.replicas().isEmpty()) {
+                stopAndLeave(List.copyOf(node.replicas()), node.storeWatch()::end);
+            }
             if (!node.connected().isEmpty()) {
                 // Handling lost connections earlier would delay the other nodes.
                 environment.park(DISCONNECT_DELAY.toNanos());
             }
-            environment.join(unlisted);
             node.unwatch();
             node.peers().leave();
             closeTransport();
@@ -390,6 +479,7 @@ public final class NodeShutdown {
                 closeStore();
             } finally {
                 node.events().close();
+                ended.complete(true);
                 closed.complete(true);
             }
         }
@@ -418,7 +508,7 @@ public final class NodeShutdown {
      * answers. For tests.
      */
     public void crash() {
-        if (!closing.compareAndSet(false, true)) {
+        if (!(closing.compareAndSet(false, true) || closed.isDone()) || !ending.compareAndSet(false, true)) {
             return;
         }
         endWatches();
@@ -436,6 +526,7 @@ public final class NodeShutdown {
         }
         closeStore();
         node.events().close();
+        ended.complete(true);
         closed.complete(true);
     }
 }

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,8 +27,8 @@ import org.slf4j.Logger;
  */
 public final class LeaderWork {
     private static final Logger LOG = Loggers.of(LeaderWork.class);
-    /** Interval of the checks whether a task has called {@link System#exit}. */
-    private static final long EXIT_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** Interval of the checks whether a task has called {@link System#exit}, or its predecessor has returned. */
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final Environment environment;
     private final Set<Tracked> tasks = new CopyOnWriteArraySet<>();
@@ -35,6 +36,7 @@ public final class LeaderWork {
     private final ElectionRuns runs;
     private final JobLease lease;
     private volatile Supplier<@Nullable String> heldBack = () -> null;
+    private volatile Predicate<String> lingers = name -> false;
     private volatile LongSupplier contactAge = () -> Long.MAX_VALUE;
     private volatile boolean onlyHandsOver;
     private volatile boolean tasksEnded;
@@ -52,13 +54,18 @@ public final class LeaderWork {
         heldBack = reason;
     }
 
+    /** Lets a task wait while the predicate says that one of its name has outlasted a stop. */
+    public void delayTasksWhile(Predicate<String> predicate) {
+        lingers = predicate;
+    }
+
     /** Returns why the application must not work although the replica leads; null if it may. */
     public @Nullable String whyHeldBack() {
         return onlyHandsOver ? "this instance is stopping, and leads only to hand over" : heldBack.get();
     }
 
-    /** Hides a leadership that has begun during a stop, so that the application begins no work in it. */
-    void onlyHandOver() {
+    /** Hides a leadership that begins during a stop or outlasts it, so that the application begins no work in it. */
+    public void onlyHandOver() {
         onlyHandsOver = true;
     }
 
@@ -85,7 +92,7 @@ public final class LeaderWork {
 
     /** Returns whether the next leader should wait for a task or a call. */
     boolean isAtWork() {
-        return runs.has(Calls.ALL) || tasks.stream().anyMatch(Tracked::isAtWork);
+        return runs.has(Calls.WITH_TASKS);
     }
 
     /**
@@ -183,24 +190,28 @@ public final class LeaderWork {
         public void run(Leadership.Leading leading) throws Exception {
             LeaderWork replicas = owner.get();
             replicas.tasks.add(this);
+            if (replicas.lingers.test(name)) {
+                LOG.info("{}: begins when the task of a stopped instance has returned, or its process has ended", name);
+            }
+            while (replicas.lingers.test(name)) {
+                environment.sleep(CHECK_NANOS);
+            }
             if (!begin(replicas)) {
                 return;
             }
+            ElectionRuns.Run counted = replicas.runs.beginTask(name);
             try {
                 // Otherwise the next leader may not have waited for this run. The failed check makes the runner try
                 // again.
-                if (leading.equals(source.current()) || leading.isValid()) {
+                if (!ended && (leading.equals(source.current()) || leading.isValid())) {
                     task.run(new Leadership.Leading(leading.epoch(), () -> !ended && leading.isValid()));
                 }
             } finally {
+                counted.close();
                 if (finish()) {
                     close();
                 }
             }
-        }
-
-        synchronized boolean isAtWork() {
-            return working != null;
         }
 
         private synchronized boolean begin(LeaderWork replicas) {
@@ -242,14 +253,14 @@ public final class LeaderWork {
                 long left = deadlineNanos - environment.nanoTime();
                 if (left <= 0) {
                     LOG.warn(
-                            "{}: the task has not returned within {} of its interrupt, and may overlap with the"
-                                    + " next leader's. Let it end on an interrupt, or raise that setting",
+                            "{}: the task has not returned within {} of its interrupt, and the next leader's waits"
+                                    + " for it. Let it end on an interrupt",
                             name,
                             owner.get().lease.patience().isZero() ? "drainTimeout" : "jobPatience");
                     break;
                 }
                 try {
-                    environment.waitOn(this, Math.min(left, EXIT_CHECK_NANOS));
+                    environment.waitOn(this, Math.min(left, CHECK_NANOS));
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     break;

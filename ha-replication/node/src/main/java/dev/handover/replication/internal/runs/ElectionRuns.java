@@ -76,6 +76,11 @@ public final class ElectionRuns {
             return job;
         }
 
+        /** Returns whether the next leader can be told to wait for it, whichever release that has. */
+        public boolean isScheduled() {
+            return Calls.SCHEDULED.includes(kind);
+        }
+
         public CompletableFuture<Void> ended() {
             return ended;
         }
@@ -93,7 +98,7 @@ public final class ElectionRuns {
                     runs.remove(this);
                 }
                 ended.complete(null);
-                if (kind != Calls.ALL && ofColour.get() != null && !has(Calls.SCHEDULED)) {
+                if (isScheduled() && ofColour.get() != null && !has(Calls.SCHEDULED)) {
                     onFinished.run();
                 }
             });
@@ -171,6 +176,18 @@ public final class ElectionRuns {
         return new Run(Calls.ALL, "", null, interrupt);
     }
 
+    /** Counts the leader task on this thread, which its runner interrupts. */
+    public synchronized Run beginTask(String name) {
+        return new Run(Calls.WITH_TASKS, name, Thread.currentThread(), () -> {});
+    }
+
+    /** Returns the calls and tasks that can still do something. One that has called {@link System#exit} cannot. */
+    public List<Run> unfinished() {
+        return present(Calls.WITH_TASKS).stream()
+                .filter(run -> run.thread == null || !SystemExit.isCalledBy(run.thread))
+                .toList();
+    }
+
     public synchronized boolean has(Calls calls) {
         return runs.stream().anyMatch(run -> calls.includes(run.kind));
     }
@@ -184,12 +201,17 @@ public final class ElectionRuns {
         return present(hasState ? Calls.NONE : Calls.SCHEDULED);
     }
 
+    /** Completes when all these have ended. */
+    public static CompletableFuture<Void> whenEnded(List<Run> runs) {
+        return CompletableFuture.allOf(runs.stream().map(Run::ended).toArray(CompletableFuture[]::new));
+    }
+
     public synchronized boolean isIdle() {
         return runs.stream().noneMatch(run -> Move.RESIGNATION.awaited.includes(run.kind) && !run.hasReturned);
     }
 
-    public synchronized boolean isCalledByThisThread() {
-        return runs.stream().anyMatch(run -> run.thread == Thread.currentThread());
+    public boolean isCalledByThisThread() {
+        return present(Calls.ALL).stream().anyMatch(run -> run.thread == Thread.currentThread());
     }
 
     // ---- moves that let runs finish

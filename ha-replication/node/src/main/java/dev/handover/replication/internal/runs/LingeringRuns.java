@@ -2,6 +2,7 @@ package dev.handover.replication.internal.runs;
 
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
+import dev.handover.coordination.Member;
 import dev.handover.internal.Environment;
 import dev.handover.replication.internal.questions.OpsChannel;
 import dev.handover.replication.protocol.internal.Message;
@@ -9,14 +10,19 @@ import dev.handover.replication.transport.Envelope;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +32,17 @@ import org.jspecify.annotations.Nullable;
  * <p>A node with lingering runs sends their jobs' ids to its peers several times a second, and an empty list after the
  * last one. The list counts until its sender has ended, or has been silent for as long as a leader may be. It goes
  * directly, because the sender may have lost the store. It has the form of an answer to no question, which earlier
- * releases ignore. Any thread. Does not block.
+ * releases ignore.
+ *
+ * <p>The list also has whatever {@linkplain #outlast outlasts} a stop, such as a leader task. A closed node stays
+ * connected until that has returned. If a new instance can lead before it is connected, the node also registers an
+ * {@link #ATTRIBUTE}, which stands for all jobs until its first list arrives. Any thread. Does not block.
  */
 public final class LingeringRuns {
+    /** Marks a registered node that has a list. */
+    public static final String ATTRIBUTE = "lingering-runs";
+
+    private static final String ALL_JOBS = "*";
     private static final long REQUEST_ID = Long.MIN_VALUE;
     private static final long PERIOD_MILLIS = 250;
     private static final long SHORTEST_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -44,8 +58,15 @@ public final class LingeringRuns {
     private final Consumer<Envelope> toAllPeers;
     private final Predicate<NodeId> hasEnded;
     private final Collection<ElectionRuns> elections;
+    private final Supplier<List<Member>> members;
+    /** Keeps an older list from being sent after a newer one. */
+    private final Object sending = new Object();
     // Guarded by this:
+    private final Set<ElectionRuns.Run> outlasting = new LinkedHashSet<>();
     private final Map<NodeId, Announced> announced = new TreeMap<>();
+    /** The registered nodes whose list has arrived, or has been awaited. */
+    private final Set<NodeId> listed = new HashSet<>();
+
     private boolean isWatching;
 
     public LingeringRuns(
@@ -54,7 +75,9 @@ public final class LingeringRuns {
             Duration patience,
             Collection<ElectionRuns> elections,
             Consumer<Envelope> toAllPeers,
-            Predicate<NodeId> hasEnded) {
+            Predicate<NodeId> hasEnded,
+            Supplier<List<Member>> members) {
+        this.members = members;
         this.environment = environment;
         this.self = self;
         this.elections = elections;
@@ -71,32 +94,56 @@ public final class LingeringRuns {
         }
     }
 
+    /** Announces runs for which a stop no longer waits, from now until they end. */
+    public void outlast(List<ElectionRuns.Run> runs) {
+        for (ElectionRuns.Run run : runs) {
+            synchronized (this) {
+                outlasting.add(run);
+                watch(run, () -> true);
+            }
+        }
+        if (!runs.isEmpty()) {
+            announce();
+        }
+    }
+
+    /** Returns the runs that have outlasted a stop, and have not ended. */
+    public synchronized List<ElectionRuns.Run> outlasting() {
+        outlasting.removeIf(run -> run.ended().isDone());
+        return List.copyOf(outlasting);
+    }
+
     private List<ElectionRuns.Run> watched() {
-        return elections.stream()
-                .flatMap(runs -> runs.awaitedByOthers().stream())
+        return Stream.concat(outlasting().stream(), elections.stream().flatMap(runs -> runs.awaitedByOthers().stream()))
                 .toList();
     }
 
-    private void announce() {
-        try {
+    /** Sends the list now, unless it is and was empty. */
+    public void announce() {
+        synchronized (sending) {
             List<String> jobs = watched().stream()
                     .filter(run -> run.isOutdated.getAsBoolean())
                     .map(ElectionRuns.Run::job)
+                    .distinct()
                     .sorted()
                     .toList();
             if (note(self, jobs)) {
                 Message list = new Message.AdminReply(REQUEST_ID, true, String.join("\n", jobs));
                 toAllPeers.accept(new Envelope(OpsChannel.GROUP, new ReplicaId(self, new UUID(0, 0)), list));
             }
-        } finally {
-            continueWatching();
         }
     }
 
     private synchronized void continueWatching() {
         isWatching = !watched().isEmpty() || announced.containsKey(self);
         if (isWatching) {
-            environment.timers().after(PERIOD_MILLIS, TimeUnit.MILLISECONDS, this::announce);
+            environment.timers().after(PERIOD_MILLIS, TimeUnit.MILLISECONDS, () -> {
+                try {
+                    announce();
+                } finally {
+                    continueWatching();
+                }
+            });
         }
     }
 
@@ -113,6 +160,7 @@ public final class LingeringRuns {
     private synchronized boolean note(NodeId node, Collection<String> jobs) {
         long now = environment.nanoTime();
         Announced before = announced.remove(node);
+        listed.add(node);
         Map<String, Long> since = new HashMap<>();
         jobs.forEach(job -> since.put(job, before == null ? now : before.sinceNanos.getOrDefault(job, now)));
         if (!jobs.isEmpty()) {
@@ -126,6 +174,11 @@ public final class LingeringRuns {
         return find(job, 0, node -> !node.equals(self)) != null;
     }
 
+    /** Returns whether any node does. This one can, if it has left the group and joined it again. */
+    public boolean isAnywhere(String job) {
+        return find(job, 0, any -> true) != null;
+    }
+
     /** Returns the node on which a run of this job has lingered for seconds; null if there is none. */
     public @Nullable NodeId whereItHangs(String job) {
         return find(job, HANGS_NANOS, any -> true);
@@ -133,12 +186,23 @@ public final class LingeringRuns {
 
     private synchronized @Nullable NodeId find(String job, long leastNanos, Predicate<NodeId> counts) {
         long now = environment.nanoTime();
+        List<Member> registered = members.get();
+        listed.removeIf(node -> !announced.containsKey(node)
+                && registered.stream().noneMatch(member -> member.node().equals(node)));
+        for (Member member : registered) {
+            NodeId node = member.node();
+            if (member.attributes().containsKey(ATTRIBUTE) && !node.equals(self) && !listed.contains(node)) {
+                note(node, List.of(ALL_JOBS));
+            }
+        }
         announced
                 .entrySet()
                 .removeIf(one -> !one.getKey().equals(self)
                         && (now - one.getValue().receivedNanos > silenceNanos || hasEnded.test(one.getKey())));
         for (Map.Entry<NodeId, Announced> one : announced.entrySet()) {
-            Long since = one.getValue().sinceNanos.get(job);
+            Long since = one.getValue().sinceNanos.containsKey(ALL_JOBS)
+                    ? Long.valueOf(now) // it is not known to hang
+                    : one.getValue().sinceNanos.get(job);
             if (since != null && now - since >= leastNanos && counts.test(one.getKey())) {
                 return one.getKey();
             }

@@ -39,7 +39,9 @@ public enum Move {
         /** Also the application's own calls of a scheduled method. */
         SCHEDULED,
         /** Also other methods and message listeners, which may be endless, or one of many. */
-        ALL;
+        ALL,
+        /** Also leader tasks, which last as long as the leadership. No move waits for them to end by themselves. */
+        WITH_TASKS;
 
         boolean includes(Calls other) {
             return compareTo(other) >= 0;

@@ -9,6 +9,7 @@ import dev.handover.replication.database.internal.SqlErrors;
 import dev.handover.spring.internal.properties.InvalidPropertyException;
 import dev.handover.spring.internal.properties.StoreSetting;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,6 +48,7 @@ public final class NodeDatabase implements DisposableBean {
     private final @Nullable OwnPool own;
     private @Nullable DatabaseArchiveStore archive;
     private @Nullable ConfigurationStore live;
+    private volatile CompletableFuture<?> unused = CompletableFuture.completedFuture(null);
 
     /**
      * Chooses the data source. It opens no connection.
@@ -168,8 +170,21 @@ public final class NodeDatabase implements DisposableBean {
         return live;
     }
 
+    /** Delays the closing of the node's own pool, which it needs while a job outlasts the context. */
+    public void keepUntil(CompletableFuture<?> nodeEnded) {
+        unused = nodeEnded;
+    }
+
     @Override
-    public synchronized void destroy() {
+    public void destroy() {
+        if (unused.isDone()) {
+            close();
+        } else {
+            unused.thenRun(this::close);
+        }
+    }
+
+    private synchronized void close() {
         if (archive != null) {
             archive.close();
         }

@@ -249,7 +249,10 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
                 handOvers.add(handOver(log));
             }
         }
-        candidacies.stream().filter(HandoverLifecycle::leads).forEach(election -> handOvers.add(giveUp(election)));
+        candidacies.stream() // the next candidate would not wait for a call that has outlasted the stop
+                .filter(election ->
+                        leads(election) && jobs.whenReturned(election).isDone())
+                .forEach(election -> handOvers.add(giveUp(election)));
         return Timers.SHARED.orTimeout(
                 CompletableFuture.allOf(handOvers.toArray(CompletableFuture[]::new)),
                 handOverTimeout.toNanos(),

@@ -88,6 +88,14 @@ public final class RunningJobs implements SmartLifecycle {
                 .toArray(CompletableFuture[]::new));
     }
 
+    /** Completes when the present calls under that leadership have ended, also if they outlast the stop. */
+    public synchronized CompletableFuture<Void> whenReturned(LeadershipSource source) {
+        return CompletableFuture.allOf(all.stream()
+                .filter(leadership -> leadership.source().equals(source))
+                .map(JobLeadership::whenReturned)
+                .toArray(CompletableFuture[]::new));
+    }
+
     synchronized void resume() {
         suspended = false;
         all.forEach(JobLeadership::resume);
