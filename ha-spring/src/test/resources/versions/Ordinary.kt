@@ -11,6 +11,7 @@ import kotlinx.coroutines.asCoroutineDispatcher
 import kotlinx.coroutines.currentCoroutineContext
 import kotlinx.coroutines.delay
 import kotlinx.coroutines.flow.Flow
+import kotlinx.coroutines.flow.catch
 import kotlinx.coroutines.flow.flow
 import kotlinx.coroutines.flow.flowOf
 import kotlinx.coroutines.flow.onEach
@@ -115,6 +116,16 @@ open class Flows {
     @Guarded("d")
     open fun gaps(): Flow<String?> = flowOf("a", null, "b")
 
+    @Guarded("f", fallbackMethod = "noGaps")
+    open suspend fun gapsLater(fails: Boolean): Flow<String?> = if (fails) down() else flowOf("a", null, "b")
+
+    open suspend fun noGaps(fails: Boolean, failure: Exception): Flow<String?> = flowOf("c", null)
+
+    @Guarded("limited")
+    open suspend fun auditedGaps(): Flow<String?> = flowOf("a", null, "b")
+
+    open suspend fun unguardedGaps(): Flow<String?> = flowOf("a", null, "b")
+
     @Guarded("d")
     open fun numbers(taken: AtomicInteger): Flow<Int> = flow {
         while (true) emit(taken.incrementAndGet())
@@ -146,7 +157,7 @@ class Audit : BeanPostProcessor {
     override fun postProcessAfterInitialization(bean: Any, name: String): Any {
         if (bean is Flows) {
             val advisor = NameMatchMethodPointcutAdvisor(MethodInterceptor { println("audit ran"); it.proceed() })
-            advisor.setMappedName("audited")
+            advisor.setMappedName("audited*")
             (bean as Advised).addAdvisor(advisor)
         }
         return bean
@@ -190,6 +201,11 @@ fun main(arguments: Array<String>) {
     show("caller") { flows.later().toList() + flows.refused().toList() }
     show("audited") { flows.audited().toList() }
     show("gaps") { flows.gaps().toList() }
+    show("gaps later") {
+        listOf(flows.gapsLater(false), flows.gapsLater(true), flows.auditedGaps(), flows.unguardedGaps())
+            .map { it.catch { failure -> emit(failure.message!!.substringAfter("Flows.").substringBefore(",")) }.toList() }
+    }
+    show("failed gaps") { context.getBean(GuardRegistry::class.java).find("f").get().status().fallbacks() }
     show("taken") { AtomicInteger().let { "${flows.numbers(it).take(2).toList()} of $it" } }
     show("many") { flows.many().onEach { delay(1) }.toList().size }
     show("blocking collector") { flows.paced().onEach { if (it == 1) Thread.sleep(2500) }.toList() }

@@ -140,6 +140,9 @@ class KotlinIT {
                         "audit ran",
                         "audited: [tea]",
                         "gaps: [a, null, b]",
+                        "gaps later: [[a, gapsLater has emitted null], [c, noGaps has emitted null],"
+                                + " [a, auditedGaps has emitted null], [a, unguardedGaps has emitted null]]",
+                        "failed gaps: 1",
                         "taken: [1, 2] of 2",
                         "many: 201",
                         "blocking collector: [1, 2]",

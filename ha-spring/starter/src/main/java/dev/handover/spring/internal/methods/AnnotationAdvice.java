@@ -76,7 +76,7 @@ public final class AnnotationAdvice extends AbstractBeanFactoryAwareAdvisingPost
             if (behindCaches && own >= 0) {
                 own = GuardPosition.move(advised, own);
                 if (ReturnKind.COROUTINES && KotlinDetector.isKotlinType(AopProxyUtils.ultimateTargetClass(proxy))) {
-                    KotlinFlows.keepContexts(advised);
+                    KotlinFlows.keepContexts(advised, advisor);
                 }
             }
             Advisor[] chain = advised.getAdvisors();

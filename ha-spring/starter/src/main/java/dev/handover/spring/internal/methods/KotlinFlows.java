@@ -16,12 +16,14 @@ import kotlinx.coroutines.reactor.ReactorFlowKt;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.core.BridgeMethodResolver;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -74,13 +76,33 @@ final class KotlinFlows {
                 .flatMapMany(flow -> ReactorFlowKt.asFlux(flow, context));
     }
 
+    /** Marks the nulls of a suspending function's flow. Kotlin passes them on, although Reactor forbids that. */
+    static Flux<Object> withMarkedNulls(Publisher<?> elements) {
+        return Flux.from(elements).map(element -> Objects.<Object>requireNonNullElse(element, NULL));
+    }
+
+    /** Fails at the first marked null. Spring's proxy converts the result itself, and would end the flow there. */
+    static Flux<Object> refusingNulls(Flux<Object> elements, Method method) {
+        return elements.doOnNext(element -> {
+            if (element == NULL) {
+                throw new IllegalStateException("the Flow of " + ClassUtils.getQualifiedMethodName(method)
+                        + " has emitted null, which Spring's proxy cannot pass on from a suspending function. Remove"
+                        + " 'suspend', and move the calls that suspend into flow { ... }");
+            }
+        });
+    }
+
     /** Reactor passes a cancellation on, so the job is not needed. */
     private static CoroutineContext contextOf(Continuation<?> caller) {
         return caller.getContext().minusKey(Job.Key);
     }
 
-    /** Lets a proxy use {@link #call}. Spring would convert the flow before any interceptor sees it. */
-    static void keepContexts(Advised proxy) {
+    /**
+     * Lets a proxy use {@link #call}. Spring would convert the flow before any interceptor sees it.
+     *
+     * @param guards refuses nulls itself, outside of the guard, so that they are no failures of the service
+     */
+    static void keepContexts(Advised proxy, Advisor guards) {
         StaticMethodMatcherPointcut functions = new StaticMethodMatcherPointcut() {
             @Override
             public boolean matches(Method method, Class<?> type) {
@@ -90,6 +112,13 @@ final class KotlinFlows {
         proxy.addAdvisor(new DefaultPointcutAdvisor(functions, new MethodInterceptor() {
             @Override
             public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+                Object result = proceed(call);
+                return result instanceof Publisher<?> elements && !applies(guards, call)
+                        ? refusingNulls(withMarkedNulls(elements), call.getMethod())
+                        : result;
+            }
+
+            private @Nullable Object proceed(MethodInvocation call) throws Throwable {
                 Advisor[] chain = proxy.getAdvisors();
                 for (int later = chain.length - 1; !equals(chain[later].getAdvice()); later--) {
                     if (applies(chain[later], call)) { // it would not run otherwise

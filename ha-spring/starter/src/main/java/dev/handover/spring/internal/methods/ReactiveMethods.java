@@ -95,12 +95,12 @@ final class ReactiveMethods {
                 Object result = call.proceed();
                 if (result != null && ReturnKind.returnsFlow(method)) {
                     return KotlinFlows.flux(result);
+                } else if (result != null && ReturnKind.suspendsForFlow(method)) {
+                    // If it is no publisher, an inner aspect has answered in place of the function.
+                    return KotlinFlows.withMarkedNulls(Objects.requireNonNull(ReturnKind.adapter(result.getClass()))
+                            .toPublisher(result));
                 } else if (KotlinDetector.isSuspendingFunction(method) && !(result instanceof Publisher)) {
-                    // An inner aspect has answered in place of the function.
-                    return result != null && ReturnKind.suspendsForFlow(method)
-                            ? Objects.requireNonNull(ReturnKind.adapter(result.getClass()))
-                                    .toPublisher(result)
-                            : Mono.justOrEmpty(result);
+                    return Mono.justOrEmpty(result);
                 }
                 return adapter(method).toPublisher(result);
             } catch (Throwable e) {
@@ -117,6 +117,8 @@ final class ReactiveMethods {
     static Object returned(Method method, Flux<Object> work, boolean readsAhead) {
         if (ReturnKind.returnsFlow(method)) {
             return KotlinFlows.flow(work, readsAhead);
+        } else if (ReturnKind.suspendsForFlow(method)) {
+            return KotlinFlows.refusingNulls(work, method);
         }
         ReactiveAdapter adapter = adapter(method);
         return adapter.fromPublisher(adapter.isMultiValue() ? work : work.singleOrEmpty());
