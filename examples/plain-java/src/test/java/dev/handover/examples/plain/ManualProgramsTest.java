@@ -20,6 +20,7 @@ import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -65,6 +66,29 @@ class ManualProgramsTest {
                 .succeed();
 
         assertThat(output).containsPattern(printed);
+    }
+
+    @Test
+    void shouldNotEraseANewFieldWithTheCodecOfTheTutorial() throws IOException {
+        String older =
+                """
+                public class Older {
+                    public record Line(int count) {}
+
+                    public static void main(String[] args) {
+                        Json<Line[]> codec = new Json<>(Line[].class);
+                        System.out.println(codec.revise("[{\\"count\\":1}]".getBytes(), null).encoder());
+                        var newer = codec.revise("[{\\"count\\":2,\\"engraving\\":1}]".getBytes(), null);
+                        System.out.println(newer.value()[0]);
+                        newer.encoder().apply(newer.value());
+                    }
+                }
+                """;
+        shouldCompile(new Listing("", older, List.of(ProjectFiles.block("start/plain-java.md", "class Json<T>"))));
+        String classPath = classes + File.pathSeparator + System.getProperty("java.class.path");
+
+        assertThat(Program.java("-cp", classPath, "Older").in(classes).run().output())
+                .containsSubsequence("null", "Line[count=2]", "would erase the field engraving");
     }
 
     static List<Listing> programs() throws IOException {

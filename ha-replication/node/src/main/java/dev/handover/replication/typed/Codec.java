@@ -2,6 +2,7 @@ package dev.handover.replication.typed;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -79,8 +80,11 @@ public interface Codec<T extends @Nullable Object> {
     T decode(byte[] bytes) throws IOException;
 
     /**
-     * Decodes a value that is about to be changed, for example by a shared map's {@code compute}. Override it to keep
-     * what only a newer release can read.
+     * Decodes a value that is about to be changed, for example by a shared map's {@code compute}. Override it if {@link
+     * #decode} skips what only another release can read. The encoder must then keep that, or throw.
+     *
+     * <p>While builds differ, it also gets the commands of other nodes. A command with an encoder is refused, unless
+     * its sender reads it the same after this release has decoded and encoded it.
      *
      * @param expected the caller's own copy of the value, whose parts the new value may contain; null if there is none.
      *     The encoder is used only if this copy matches the decoded value
@@ -93,6 +97,12 @@ public interface Codec<T extends @Nullable Object> {
      * A value that is about to be changed.
      *
      * @param encoder encodes the new value with what the old bytes had besides; null if they had nothing else
+     * @param unknown the names of what they had besides, for messages; may be empty
      */
-    record Revision<T extends @Nullable Object>(T value, @Nullable Function<T, byte[]> encoder) {}
+    record Revision<T extends @Nullable Object>(T value, @Nullable Function<T, byte[]> encoder, Set<String> unknown) {
+        /** Creates a revision without names. */
+        public Revision(T value, @Nullable Function<T, byte[]> encoder) {
+            this(value, encoder, Set.of());
+        }
+    }
 }

@@ -4,8 +4,11 @@ import dev.handover.CommandRejectedException;
 import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.Command;
 import dev.handover.replication.StateMachine;
+import dev.handover.replication.internal.CrossCheck;
 import dev.handover.replication.internal.UndecodableCommand;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -41,7 +44,8 @@ import org.slf4j.Logger;
  *   <li>The node that submits a command decodes it first. If that fails, the caller gets a {@link
  *       CommandRejectedException}, and the command does not enter the log.
  *   <li>The same happens if another running release cannot decode it, in a rolling upgrade or before a blue-green
- *       switch is committed. The message names that release.
+ *       switch is committed. The message names that release. A field that it lacks counts too, unless this release
+ *       reads the command the same without it, see {@link Codec#revise}.
  *   <li>A replica that cannot decode a committed command stops, because another release has applied it. This concerns
  *       a retired colour, and a node that could not be asked.
  *   <li>A result that the codec cannot encode does not stop the group, either. The command stays applied, and its
@@ -89,7 +93,7 @@ public abstract class TypedStateMachine<C, R extends @Nullable Object> implement
         try {
             boolean decodesAll =
                     getClass().getMethod("apply", Command.class).getDeclaringClass() == TypedStateMachine.class;
-            return decodesAll ? this::decode : null;
+            return decodesAll ? this::check : null;
         } catch (NoSuchMethodException e) {
             throw new IllegalStateException("every state machine has apply(Command)", e);
         }
@@ -113,6 +117,31 @@ public abstract class TypedStateMachine<C, R extends @Nullable Object> implement
      */
     public @Nullable R resultOf(byte[] answer) throws IOException {
         return TypedAnswer.decode(answer.clone(), resultCodec);
+    }
+
+    private void check(byte[] payload) {
+        CrossCheck cross = CrossCheck.current();
+        C command = decode(cross == null ? payload : payload.clone());
+        try {
+            if (cross != null && cross.theirs != null) {
+                // The bytes are compared, because many classes have no equals, or one that compares only an id.
+                byte[] whole = commandCodec.encode(command).clone();
+                boolean isSame = Arrays.equals(whole, commandCodec.encode(decode(cross.theirs)));
+                cross.found(isSame ? null : "the sender reads it differently", null);
+            } else if (cross != null) {
+                Codec.Revision<C> read = commandCodec.revise(payload, null);
+                if (read.encoder() != null) {
+                    cross.found(
+                            command.getClass().getName() + " would be applied without "
+                                    + (read.unknown().isEmpty()
+                                            ? "its unknown fields"
+                                            : "the fields " + read.unknown()),
+                            commandCodec.encode(command).clone());
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private C decode(byte[] payload) {

@@ -3,6 +3,8 @@ package dev.handover.spring.jackson;
 import dev.handover.replication.typed.Codec;
 import dev.handover.spring.jackson.JsonFormats.Format;
 import java.lang.reflect.Type;
+import java.util.Arrays;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.type.TypeReference;
@@ -35,8 +37,9 @@ import tools.jackson.databind.json.JsonMapper;
  * <p>Releases that add or remove fields can read each other's values as follows:
  *
  * <ul>
- *   <li>A field that this release does not know is ignored, and logged once. A shared map keeps it when it
- *       changes the value, see {@link #revise}. Neither happens if {@code @JsonIgnoreProperties} covers the field.
+ *   <li>A field that this release does not know is skipped in decoding. A shared map keeps it when it changes
+ *       the value, or throws, see {@link #revise}. A command is refused while this release runs, unless its sender
+ *       reads it the same without the field. Neither applies to a field that {@code @JsonIgnoreProperties} names.
  *   <li>A missing field is null, 0 or false, so a new release reads the commands of an older one. In Kotlin, it gets
  *       its default argument, unless the codec has the application's own mapper.
  *   <li>A subtype or an enum constant that this release does not know cannot be decoded.
@@ -140,25 +143,48 @@ public final class JacksonCodec<T> implements Codec<T> {
     /**
      * Decodes a value whose successor keeps the JSON fields that this release does not know. A nested object keeps
      * them if it is the same instance, or replaces one of the same class under the same property or map key. An element
-     * of a list or set keeps them if it is the same instance, or the only one with its unchanged content.
+     * of a list or set keeps them if it is the same instance, or the only one with its unchanged content. They end with
+     * an object that is only removed. In all other cases, the encoder throws an {@link IllegalArgumentException} that
+     * names them.
      */
     @Override
     public Revision<T> revise(byte[] bytes, @Nullable T expected) {
         Format stored = formatOf(bytes);
-        long count = stored.unknown().count();
         T plainValue = decode(bytes);
-        if (stored.unknown().count() == count || !formats.hasExact()) {
+        byte[] written = stored.writeOrNull(plainValue);
+        if (Arrays.equals(written, bytes)) {
             return new Revision<>(plainValue, null);
         }
         UnknownFields.Found found = new UnknownFields.Found();
         T value = formats.collecting(stored)
                 .withAttribute(UnknownFields.Found.class, found)
                 .readValue(bytes);
+        if (written == null || found.names.isEmpty() || !formats.hasExact()) {
+            Set<String> lost =
+                    written == null || !found.names.isEmpty() ? found.names : formats.unread(stored, bytes, written);
+            return lost.isEmpty() ? new Revision<>(plainValue, null) : unchangeable(plainValue, lost);
+        }
         KeptFields decoded = KeptFields.of(stored.writer(), value, found);
+        Set<String> lost = formats.unread(stored, bytes, decoded.write(stored.writer(), value));
+        if (!lost.isEmpty()) {
+            return unchangeable(plainValue, lost);
+        }
         KeptFields kept = expected == null ? decoded : decoded.movedTo(stored.writer(), expected);
         // A marked value stays marked, because an unknown field may need the exact format.
         return new Revision<>(
-                value, next -> encode(next, stored, format -> format.marked(kept.write(format.writer(), next))));
+                value,
+                next -> encode(next, stored, format -> format.marked(kept.write(format.writer(), next))),
+                found.names);
+    }
+
+    private Revision<T> unchangeable(T value, Set<String> lost) {
+        return new Revision<>(
+                value,
+                next -> {
+                    throw KeptFields.refusal(
+                            lost, "Jackson cannot keep them in this class or format. Change the value");
+                },
+                lost);
     }
 
     private Format formatOf(byte[] bytes) {

@@ -39,6 +39,7 @@ final class JsonFormats {
     private final ObjectMapper plain;
     private final ValueShapes shapes;
     private final Set<String> unknownFields = ConcurrentHashMap.newKeySet();
+    private final Set<String> excluded = ConcurrentHashMap.newKeySet();
     private final Map<ObjectMapper, ObjectMapper> collecting = new ConcurrentHashMap<>();
     private volatile @Nullable ObjectMapper exact;
 
@@ -52,6 +53,15 @@ final class JsonFormats {
             ObjectReader reader, ObjectWriter writer, boolean isMarked, ValueShapes shapes, UnknownFields unknown) {
         byte[] write(Object value) {
             return marked(writer.writeValueAsBytes(value));
+        }
+
+        /** Returns null if a getter fails, for example on a field that an older release has not stored. */
+        byte @Nullable [] writeOrNull(Object value) {
+            try {
+                return write(value);
+            } catch (JacksonException e) {
+                return null; // encode reports the reason, if the application does not correct the value
+            }
         }
 
         byte[] marked(byte[] json) {
@@ -132,12 +142,17 @@ final class JsonFormats {
     ObjectReader collecting(Format format) {
         ObjectMapper mapper = collecting.computeIfAbsent(
                 format.isMarked() ? Objects.requireNonNull(exact) : plain,
-                usual -> usual.rebuild().addModule(UnknownFields.collector()).build());
+                usual -> UnknownFields.collecting(usual, excluded));
         return reader(mapper, format.reader().getValueType(), format.unknown());
     }
 
+    /** Returns the stored fields that the written bytes lack. Read the stored ones with {@link #collecting} first. */
+    Set<String> unread(Format format, byte[] stored, byte[] written) {
+        return new UnreadFields(plain, format, excluded).between(stored, written);
+    }
+
     private Format format(ObjectMapper mapper, JavaType type, boolean isMarked) {
-        UnknownFields unknown = new UnknownFields(mapper, unknownFields);
+        UnknownFields unknown = new UnknownFields(mapper, unknownFields, excluded);
         ObjectWriter writer = mapper.writerFor(type).with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
         return new Format(reader(mapper, type, unknown), writer, isMarked, shapes, unknown);
     }

@@ -4,9 +4,12 @@ import dev.handover.spring.jackson.UnknownFields.Found;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -27,6 +30,9 @@ import tools.jackson.databind.util.TokenBuffer;
  *       property or the key of a map. An index is none, so elements of lists and sets must have the same content.
  * </ol>
  *
+ * <p>The fields of an old object that nothing continues are dropped only if the successor has no new object. A new one
+ * may be a changed copy, so such a successor is refused.
+ *
  * <p>Kept fields come first in their object. If a newer release has renamed a field and reads the old name as an alias,
  * the last one counts, which is the one that this release has written.
  */
@@ -45,6 +51,9 @@ final class KeptFields {
     /** The place of each old object; null if it has several. */
     private final Map<Object, @Nullable JsonPointer> places = new IdentityHashMap<>();
 
+    /** The fields that one of the values before this one could not pass on. */
+    private final Set<String> lost = new TreeSet<>();
+
     private KeptFields(Layout before, Map<JsonPointer, Map<String, TokenBuffer>> kept) {
         this.before = before;
         this.kept = kept;
@@ -62,12 +71,32 @@ final class KeptFields {
     KeptFields movedTo(ObjectWriter writer, Object value) {
         Pairing pairing = new Pairing(Layout.of(writer, value));
         pairing.pair(JsonPointer.empty(), JsonPointer.empty());
-        return new KeptFields(pairing.after, pairing.fields);
+        KeptFields next = new KeptFields(pairing.after, pairing.fields);
+        next.lost.addAll(lost);
+        kept.forEach((place, fields) -> {
+            if (pairing.hasNewObject && !pairing.continued.contains(place)) {
+                next.lost.addAll(fields.keySet());
+            }
+        });
+        return next;
+    }
+
+    /** @param remedy the beginning of a sentence */
+    static IllegalArgumentException refusal(Set<String> fields, String remedy) {
+        return new IllegalArgumentException("the stored JSON has the fields " + fields
+                + ", which this release lacks and"
+                + " would erase. " + remedy + " on a release that has them. If they were removed on purpose, name them"
+                + " in @JsonIgnoreProperties");
     }
 
     /** Returns the JSON of the successor. */
     byte[] write(ObjectWriter writer, Object value) {
         KeptFields next = movedTo(writer, value);
+        if (!next.lost.isEmpty()) {
+            throw refusal(
+                    next.lost,
+                    "Their object is gone, and a new one may be its copy. Hold objects that change in a map, or change the value");
+        }
         return write(writer, value, new HashMap<>(), (place, out) -> next.kept
                 .getOrDefault(place, Map.of())
                 .forEach((name, content) -> {
@@ -108,6 +137,8 @@ final class KeptFields {
     private final class Pairing {
         final Layout after;
         final Map<JsonPointer, Map<String, TokenBuffer>> fields = new HashMap<>();
+        final Set<JsonPointer> continued = new HashSet<>();
+        boolean hasNewObject;
         private final Map<Object, JsonPointer> inUse = new IdentityHashMap<>();
 
         Pairing(Layout after) {
@@ -121,6 +152,9 @@ final class KeptFields {
             JsonPointer old = json.isObject() ? continued(after.objects.get(place), candidate) : candidate;
             if (json.isObject() && old != null) {
                 fields.put(place, kept.getOrDefault(old, Map.of()));
+                continued.add(old);
+            } else if (json.isObject() && !(after.objects.get(place) instanceof Map)) {
+                hasNewObject = true;
             }
             for (String name : json.propertyNames()) {
                 pair(place.appendProperty(name), old == null ? null : old.appendProperty(name));

@@ -1,26 +1,30 @@
 package dev.handover.spring.jackson;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import dev.handover.logging.internal.Loggers;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import tools.jackson.core.JsonParser;
+import tools.jackson.databind.AnnotationIntrospector;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
-import tools.jackson.databind.JacksonModule;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotationIntrospectorPair;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.util.TokenBuffer;
 
@@ -29,8 +33,9 @@ final class UnknownFields extends DeserializationProblemHandler {
     private static final Logger LOG = Loggers.of("dev.handover.spring.jackson.JacksonCodec");
     private static final int MAX_NAMES = 1000;
 
-    /** The unknown fields of one value. It is an attribute of the reader, whose mapper has the {@link #collector}. */
+    /** The unknown fields of one value. It is an attribute of the reader, whose mapper is from {@link #collecting}. */
     static final class Found {
+        final Set<String> names = new TreeSet<>();
         private final Map<Object, Map<String, TokenBuffer>> byObject = new IdentityHashMap<>();
         /** The fields of the object that is being read. */
         private Map<String, TokenBuffer> present = new LinkedHashMap<>();
@@ -42,31 +47,56 @@ final class UnknownFields extends DeserializationProblemHandler {
 
     private final ObjectMapper mapper;
     private final Set<String> logged;
+    private final Set<String> excluded;
     private final Map<Class<?>, Set<String>> properties = new ConcurrentHashMap<>();
-    private final AtomicLong count = new AtomicLong();
 
-    /** @param logged the fields that need no further warning */
-    UnknownFields(ObjectMapper mapper, Set<String> logged) {
+    /**
+     * @param logged the fields that need no further warning
+     * @param excluded gets the names that have only a getter
+     */
+    UnknownFields(ObjectMapper mapper, Set<String> logged, Set<String> excluded) {
+        this.excluded = excluded;
         this.mapper = mapper;
         this.logged = logged;
     }
 
-    /** Returns a number that changes whenever an unknown field is read. */
-    long count() {
-        return count.get();
-    }
+    /**
+     * Returns a mapper that assigns fields to their finished objects, because a handler may see only a class or a
+     * builder. It also reports those that {@code ignoreUnknown} covers, because that names no field.
+     *
+     * @param excluded gets the names that the application ignores explicitly
+     */
+    static ObjectMapper collecting(ObjectMapper mapper, Set<String> excluded) {
+        AnnotationIntrospector own = mapper.deserializationConfig().getAnnotationIntrospector();
+        AnnotationIntrospector attentive = new AnnotationIntrospectorPair(own, AnnotationIntrospector.nopInstance()) {
+            private static final long serialVersionUID = 1;
 
-    /** Returns a module that assigns fields to their finished objects. A handler may see only a class or a builder. */
-    static JacksonModule collector() {
-        return new SimpleModule(UnknownFields.class.getName()).setDeserializerModifier(new ValueDeserializerModifier() {
+            @Override
+            public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated element) {
+                JsonIgnoreProperties.Value ignored = super.findPropertyIgnoralByName(config, element);
+                excluded.addAll(ignored.findIgnoredForDeserialization());
+                return ignored.withoutIgnoreUnknown();
+            }
+        };
+        ValueDeserializerModifier collector = new ValueDeserializerModifier() {
             private static final long serialVersionUID = 1;
 
             @Override
             public ValueDeserializer<?> modifyDeserializer(
                     DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> reader) {
-                return reader instanceof BeanDeserializerBase ? new Collector(reader) : reader;
+                if (!(reader instanceof BeanDeserializerBase)) {
+                    return reader;
+                }
+                excluded.addAll(bean.get().getIgnoredPropertyNames());
+                var listed = config.getDefaultPropertyIgnorals(bean.getBeanClass());
+                excluded.addAll(listed == null ? Set.of() : listed.findIgnoredForDeserialization());
+                return new Collector(reader);
             }
-        });
+        };
+        return mapper.rebuild()
+                .annotationIntrospector(attentive)
+                .addModule(new SimpleModule(UnknownFields.class.getName()).setDeserializerModifier(collector))
+                .build();
     }
 
     private static final class Collector extends DelegatingDeserializer {
@@ -107,18 +137,19 @@ final class UnknownFields extends DeserializationProblemHandler {
         if (properties
                 .computeIfAbsent(type, any -> ValueShapes.properties(mapper, type))
                 .contains(name)) {
-            return false; // it has only a getter
+            excluded.add(name);
+            return false;
         }
         if (context.getAttribute(Found.class) instanceof Found found) {
+            found.names.add(name);
             found.present.put(name, context.bufferAsCopyOfValue(parser));
             return true;
         }
-        count.incrementAndGet();
         if (logged.size() < MAX_NAMES && logged.add(type.getName() + "." + name)) {
             LOG.warn(
-                    "Stored JSON has the field '{}', which this release's {} lacks. A shared map's compute keeps it,"
-                            + " except in a list element that is replaced. It is lost in a put, and has no effect in a"
-                            + " command. If a newer release has added it, upgrade this instance. If it was removed on"
+                    "Stored JSON has the field '{}', which this release's {} lacks. A shared map's compute keeps it"
+                            + " or fails, and a put replaces it. Commands of another release that depend on it are"
+                            + " refused. If a newer release has added it, upgrade this instance. If it was removed on"
                             + " purpose, name it in @JsonIgnoreProperties",
                     name,
                     type.getName());

@@ -2,12 +2,15 @@ package dev.handover.spring.jackson;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.handover.replication.StateMachine;
 import dev.handover.replication.typed.Codec;
 import dev.handover.shared.SharedMap;
@@ -28,6 +31,10 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.annotation.JsonDeserialize;
 
 /** An older release changes a value, and keeps the fields that only a newer one knows. */
@@ -217,7 +224,7 @@ class KeptFieldsTest {
                 .isEqualTo("{'x':1,'count':{'level':7,'n':2}}");
         assertThat(changed(Sparse.class, stored, old -> new Sparse(null, 0, null)))
                 .isEqualTo("{'x':1}");
-        assertThat(changed(Indifferent.class, "{'n':1,'x':1}", old -> old)).isEqualTo("{'n':1}");
+        assertThat(changed(Indifferent.class, "{'n':1,'x':1}", old -> old)).isEqualTo("{'x':1,'n':1}");
     }
 
     record Pair(Count a, Count b) {}
@@ -229,14 +236,106 @@ class KeptFieldsTest {
         String pair = "{'a':{'n':1,'x':1},'b':{'n':2,'x':2}}";
         assertThat(changed(Pair.class, pair, old -> new Pair(old.b(), old.a())))
                 .isEqualTo("{'a':{'x':2,'n':2},'b':{'x':1,'n':1}}");
-        assertThat(changed(Pair.class, pair, old -> new Pair(new Count(3), old.a())))
-                .isEqualTo("{'a':{'n':3},'b':{'x':1,'n':1}}");
+        assertThat(changed(Pair.class, pair, old -> new Pair(null, old.a()))).isEqualTo("{'a':null,'b':{'x':1,'n':1}}");
+        assertRefused(Pair.class, pair, old -> new Pair(new Count(3), old.a()));
         String nested = "{'map':{'k/~':{'n':1,'x':1},'l':{'n':1,'x':2}},"
                 + "'list':[{'n':1,'x':3},{'n':2,'x':4},{'n':3,'x':5},{'n':3,'x':6}]}";
-        Nested copies = new Nested(
-                Map.of("k/~", new Count(5), "m", new Count(1)), List.of(new Count(9), new Count(1), new Count(3)));
+        Nested copies = new Nested(Map.of("k/~", new Count(5)), List.of(new Count(2), new Count(1)));
         assertThat(changed(Nested.class, nested, old -> copies))
-                .isEqualTo("{'map':{'k/~':{'x':1,'n':5},'m':{'n':1}},'list':[{'n':9},{'x':3,'n':1},{'n':3}]}");
+                .isEqualTo("{'map':{'k/~':{'x':1,'n':5}},'list':[{'x':4,'n':2},{'x':3,'n':1}]}");
+        assertRefused(Nested.class, nested, old -> new Nested(old.map(), List.of(new Count(3))));
+        assertRefused(Nested.class, nested, old -> new Nested(Map.of("m", new Count(1)), old.list()));
+    }
+
+    private static <T> void assertRefused(Class<T> type, String json, UnaryOperator<T> change) {
+        assertThatThrownBy(() -> changed(type, json, change))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("[x]", "@JsonIgnoreProperties");
+    }
+
+    record Counts(List<Count> items) {}
+
+    record NewItems(List<NewItem> items) {}
+
+    @Test
+    void shouldKeepTheFieldOfEachElementOrChangeNothing() {
+        withShared(shared -> {
+            SharedMap<String, NewItems> newer = shared.map("m", JacksonCodec.of(NewItems.class));
+            SharedMap<String, Counts> older = shared.map("m", JacksonCodec.of(Counts.class));
+            for (int seed = 0; seed < 100; seed++) {
+                Random random = new Random(seed);
+                List<NewItem> stored = IntStream.rangeClosed(1, 3)
+                        .mapToObj(id -> new NewItem(random.nextInt(3), id))
+                        .toList();
+                newer.put("k", new NewItems(stored));
+                int index = random.nextInt(3);
+                int step = seed % 3;
+                List<NewItem> wanted = new ArrayList<>(stored);
+                edit(wanted, step, index, new NewItem(9, 0));
+                UnaryOperator<Counts> change = old -> {
+                    List<Count> items = new ArrayList<>(old.items());
+                    edit(items, step, index, new Count(9));
+                    return new Counts(items);
+                };
+                Counts expected = older.get("k");
+                Runnable call = random.nextBoolean()
+                        ? () -> older.compute("k", change)
+                        : () -> older.replace("k", expected, change.apply(expected));
+                if (step == 0) {
+                    assertThatThrownBy(call::run).hasMessageContainingAll("nothing has changed", "[id]");
+                } else {
+                    call.run();
+                }
+                assertThat(newer.get("k").items()).as("seed " + seed).isEqualTo(step == 0 ? stored : wanted);
+            }
+        });
+    }
+
+    private static <T> void edit(List<T> items, int step, int index, T other) {
+        switch (step) {
+            case 0 -> items.set(index, other);
+            case 1 -> items.add(index, other);
+            default -> items.remove(index);
+        }
+    }
+
+    record Flat(int level, @JsonUnwrapped Count count) {}
+
+    @JsonDeserialize(using = Custom.Reader.class)
+    record Custom(int n) {
+        static final class Reader extends ValueDeserializer<Custom> {
+            @Override
+            public Custom deserialize(JsonParser parser, DeserializationContext context) {
+                JsonNode json = context.readTree(parser);
+                return new Custom(json.path("n").asInt(0) + json.path("former").asInt(0));
+            }
+        }
+    }
+
+    record Holder(Custom custom, @JsonIgnoreProperties("removed") Count count, @JsonIgnore String secret) {}
+
+    @Test
+    void shouldRefuseToEraseAFieldThatJacksonDoesNotReport() {
+        assertRefused(Flat.class, "{'level':1,'n':1,'x':1}", old -> old);
+        assertRefused(Custom.class, "{'n':1,'x':0}", old -> old);
+        assertRefused(Holder.class, "{'custom':{'n':1,'x':1},'count':{'n':1,'x':1}}", old -> old);
+
+        assertThat(changed(Flat.class, "{'n':1,'level':2}", old -> old)).isEqualTo("{'level':2,'n':1}");
+        assertThat(changed(Custom.class, "{'former':0}", old -> old)).isEqualTo("{'n':0}");
+        assertThat(changed(Holder.class, "{'count':{'n':1,'removed':{'a':1}},'secret':'s','y':1}", old -> old))
+                .isEqualTo("{'y':1,'custom':null,'count':{'n':1}}");
+    }
+
+    record Labelled(String label) {
+        public int getLength() {
+            return label.length();
+        }
+    }
+
+    @Test
+    void shouldCompleteAnOldValueThatCannotBeWrittenAsItIs() {
+        assertThat(changed(Labelled.class, "{}", old -> new Labelled("a"))).isEqualTo("{'label':'a','length':1}");
+        assertRefused(Labelled.class, "{'x':1}", old -> new Labelled("a"));
     }
 
     static final class Item {
@@ -286,15 +385,14 @@ class KeptFieldsTest {
     record Wrapped(@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT) State state) {}
 
     @Test
-    void shouldKeepFieldsOnlyWhileTheTypeStays() {
+    void shouldRefuseAnotherTypeForAnObjectWithUnknownFields() {
         String open = "{'x':1,'@type':'open','n':1}";
         assertThat(changed(State.class, open, old -> new Open(2))).isEqualTo("{'x':1,'@type':'open','n':2}");
-        assertThat(changed(State.class, open, old -> new Paid(2))).isEqualTo("{'@type':'paid','n':2}");
+        assertRefused(State.class, open, old -> new Paid(2));
         String wrapped = "{'state':{'open':{'n':1,'x':1}},'y':1}";
         assertThat(changed(Wrapped.class, wrapped, old -> new Wrapped(new Open(2))))
                 .isEqualTo("{'y':1,'state':{'open':{'x':1,'n':2}}}");
-        assertThat(changed(Wrapped.class, wrapped, old -> new Wrapped(new Paid(2))))
-                .isEqualTo("{'y':1,'state':{'paid':{'n':2}}}");
+        assertRefused(Wrapped.class, wrapped, old -> new Wrapped(new Paid(2)));
     }
 
     @JsonDeserialize(builder = Built.Builder.class)

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *  question  1 u8 | id i64 | count u16 | (length i32 | command)*
  *  verdict   2 u8 | id i64 | veto u8 | fingerprint text | release text | count u16 | (position u16 | reason text)*
+ *            and if there are known parts: count u16 | (position u16 | length i32 | part)*
  *  text      as DataOutput.writeUTF writes it
  * </pre>
  */
@@ -74,8 +75,17 @@ sealed interface CheckMessage {
         }
     }
 
-    /** Answers a question with the reason for each unreadable command, by its position. */
-    record Verdict(long id, Veto veto, Build build, Map<Integer, String> refusals) implements CheckMessage {
+    /**
+     * Answers a question with the reason for each unreadable command, by its position.
+     *
+     * @param known the part that was understood, for those refusals that the asking node may overrule
+     */
+    record Verdict(long id, Veto veto, Build build, Map<Integer, String> refusals, Map<Integer, byte[]> known)
+            implements CheckMessage {
+        Verdict(long id, Veto veto, Build build, Map<Integer, String> refusals) {
+            this(id, veto, build, refusals, Map.of());
+        }
+
         @Override
         public void write(DataOutputStream out) throws IOException {
             out.writeByte(VERDICT);
@@ -88,6 +98,14 @@ sealed interface CheckMessage {
                 out.writeShort(refusal.getKey());
                 out.writeUTF(refusal.getValue());
             }
+            if (!known.isEmpty()) {
+                out.writeShort(known.size());
+            }
+            for (Map.Entry<Integer, byte[]> part : known.entrySet()) {
+                out.writeShort(part.getKey());
+                out.writeInt(part.getValue().length);
+                out.write(part.getValue());
+            }
         }
 
         private static Verdict read(DataInputStream in) throws IOException {
@@ -98,7 +116,11 @@ sealed interface CheckMessage {
             for (int left = within(in.readUnsignedShort(), MAX_COMMANDS); left > 0; left--) {
                 refusals.put(in.readUnsignedShort(), in.readUTF());
             }
-            return new Verdict(id, veto, build, refusals);
+            Map<Integer, byte[]> known = new TreeMap<>();
+            for (int left = in.available() < 2 ? 0 : within(in.readUnsignedShort(), MAX_COMMANDS); left > 0; left--) {
+                known.put(in.readUnsignedShort(), in.readNBytes(within(in.readInt(), in.available())));
+            }
+            return new Verdict(id, veto, build, refusals, known);
         }
     }
 

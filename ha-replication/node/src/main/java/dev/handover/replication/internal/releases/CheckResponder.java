@@ -5,14 +5,17 @@ import dev.handover.NodeId;
 import dev.handover.logging.internal.Loggers;
 import dev.handover.logging.internal.Passwords;
 import dev.handover.replication.StateMachine;
+import dev.handover.replication.internal.CrossCheck;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.releases.CheckMessage.Question;
 import dev.handover.replication.internal.releases.CheckMessage.Verdict;
 import dev.handover.replication.internal.releases.CheckMessage.Veto;
 import dev.handover.replication.protocol.internal.Message;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -25,6 +28,7 @@ public final class CheckResponder {
     private static final Logger LOG = Loggers.of(CheckResponder.class);
     private static final int MAX_REASON_CHARS = 500;
     private static final int MAX_BYTES_PER_CHAR = 3;
+    private static final int PART_HEADER_BYTES = 6;
 
     /** Limits the memory that a hanging codec holds. Further questions are dropped, and their senders repeat them. */
     private static final int MAX_OPEN = 64;
@@ -79,7 +83,7 @@ public final class CheckResponder {
     public void greet(NodeId peer) {
         if (check != null
                 && !build.fingerprint().equals(Build.announcedBy(replica.node().memberOf(peer), replica.group()))) {
-            answer(peer, CheckMessage.GREETING, Map.of());
+            answer(peer, CheckMessage.GREETING);
         }
     }
 
@@ -93,7 +97,7 @@ public final class CheckResponder {
     void asked(NodeId from, Question question) {
         Consumer<byte[]> reads = check;
         if (reads == null || ended) {
-            answer(from, question.id(), Map.of());
+            answer(from, question.id());
             return;
         }
         Open key = new Open(from, question.id());
@@ -102,10 +106,11 @@ public final class CheckResponder {
         }
         try {
             host.checkThreads().execute(() -> {
-                Map<Integer, String> refusals = refusals(question.commands(), reads);
+                Map<Integer, byte[]> known = new TreeMap<>();
+                Map<Integer, String> refusals = refusals(question.commands(), reads, known);
                 replica.node().loop().tryRun(() -> {
                     open.remove(key);
-                    answer(from, question.id(), refusals);
+                    replica.send(from, new Verdict(question.id(), veto(), build, refusals, known).encode());
                 });
             });
         } catch (RejectedExecutionException e) {
@@ -113,22 +118,48 @@ public final class CheckResponder {
         }
     }
 
-    private Map<Integer, String> refusals(List<byte[]> commands, Consumer<byte[]> reads) {
+    /** @param known gets the understood part of commands, as far as these fit into the message beside the reasons */
+    private Map<Integer, String> refusals(List<byte[]> commands, Consumer<byte[]> reads, Map<Integer, byte[]> known) {
         Map<Integer, String> refusals = new TreeMap<>();
+        long roomBytes = host.maxMessageBytes();
         for (int i = 0; i < commands.size(); i++) {
+            String reason;
             try {
-                reads.accept(commands.get(i));
+                CrossCheck cross = CrossCheck.run(reads, commands.get(i), null);
+                reason = cross.objection();
+                byte[] part = cross.known();
+                if (part != null) {
+                    known.put(i, part);
+                    roomBytes -= part.length + PART_HEADER_BYTES;
+                }
             } catch (Throwable e) { // a missing class, for example, would stop the replica as well
-                String reason = e instanceof CommandRejectedException ? String.valueOf(e.getMessage()) : e.toString();
-                int fitting = host.maxMessageBytes() / commands.size() / MAX_BYTES_PER_CHAR;
-                refusals.put(i, CheckMessage.cut(Passwords.masked(reason), Math.min(MAX_REASON_CHARS, fitting)));
+                reason = e instanceof CommandRejectedException ? String.valueOf(e.getMessage()) : e.toString();
             }
+            if (reason != null) {
+                int fitting = host.maxMessageBytes() / commands.size() / MAX_BYTES_PER_CHAR;
+                reason = CheckMessage.cut(Passwords.masked(reason), Math.min(MAX_REASON_CHARS, fitting));
+                refusals.put(i, reason);
+                roomBytes -= (long) reason.length() * MAX_BYTES_PER_CHAR;
+            }
+        }
+        for (Iterator<byte[]> parts = known.values().iterator(); roomBytes < 0 && parts.hasNext(); parts.remove()) {
+            roomBytes += parts.next().length + PART_HEADER_BYTES; // its command stays refused
         }
         return refusals;
     }
 
-    void answer(NodeId to, long id, Map<Integer, String> refusals) {
-        replica.send(to, new Verdict(id, veto(), build, refusals).encode());
+    /** Returns whether this build reads a command like the part that another build knows. Not on the loop. */
+    boolean readsAlike(byte[] command, byte[] part) {
+        try {
+            return CrossCheck.run(Objects.requireNonNull(check), command, part).objection() == null;
+        } catch (Throwable e) { // the missing field may be required
+            LOG.debug("{} cannot read what another build knows of a command: {}", replica.label(), e.getClass());
+            return false;
+        }
+    }
+
+    void answer(NodeId to, long id) {
+        replica.send(to, new Verdict(id, veto(), build, Map.of()).encode());
     }
 
     private Veto veto() {

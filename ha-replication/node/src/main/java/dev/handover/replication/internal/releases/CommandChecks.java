@@ -13,8 +13,12 @@ import dev.handover.replication.internal.releases.CheckMessage.Veto;
 import dev.handover.replication.internal.releases.OtherBuilds.Peer;
 import dev.handover.replication.protocol.internal.Message;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +30,19 @@ import org.jspecify.annotations.Nullable;
 public final class CommandChecks {
     private static final int MAX_QUESTION_BYTES = 256 * 1024;
 
-    /** An open question, and the builds that have answered it. */
-    private record Round(long id, long beganNanos, List<Submission> commands, Message question, List<Build> answered) {}
+    /**
+     * An open question, and the builds that have answered it.
+     *
+     * @param comparing the nodes whose known parts are being compared with the commands
+     */
+    private record Round(
+            long id,
+            long beganNanos,
+            List<Submission> commands,
+            List<byte[]> payloads,
+            Message question,
+            List<Build> answered,
+            Set<NodeId> comparing) {}
 
     private final ReplicaContext replica;
     private final CheckHost host;
@@ -99,7 +114,7 @@ public final class CommandChecks {
         } else if (message instanceof Verdict verdict && isActive) {
             Peer peer = others.reported(from, verdict);
             if (verdict.id() == CheckMessage.GREETING) {
-                responder.answer(from, CheckMessage.NOTICE, Map.of());
+                responder.answer(from, CheckMessage.NOTICE);
             } else if (round != null && round.id == verdict.id() && others.hasVeto(peer)) {
                 answered(round, from, verdict);
             }
@@ -111,8 +126,36 @@ public final class CommandChecks {
 
     private void answered(Round open, NodeId from, Verdict verdict) {
         open.answered.add(verdict.build());
+        if (verdict.known().isEmpty()) {
+            refuse(open, from, verdict, verdict.refusals());
+        } else if (open.comparing.add(from)) {
+            try {
+                host.checkThreads().execute(() -> compare(open, from, verdict));
+            } catch (RejectedExecutionException e) { // this node has ended
+                refuse(open, from, verdict, verdict.refusals());
+            }
+        }
+    }
+
+    /** Overrules a refusal if the fields that the other build lacks make no difference. Not on the event loop. */
+    private void compare(Round open, NodeId from, Verdict verdict) {
+        Map<Integer, String> refusals = new HashMap<>(verdict.refusals());
+        verdict.known().forEach((i, part) -> {
+            if (i < open.payloads.size()
+                    && responder.readsAlike(open.payloads.get(i).clone(), part)) {
+                refusals.remove(i);
+            }
+        });
+        replica.node().loop().tryRun(() -> {
+            open.comparing.remove(from);
+            refuse(open, from, verdict, refusals);
+            replica.touch();
+        });
+    }
+
+    private void refuse(Round open, NodeId from, Verdict verdict, Map<Integer, String> refusals) {
         for (int i = 0; i < open.commands.size(); i++) {
-            String reason = verdict.refusals().get(i);
+            String reason = refusals.get(i);
             Submission command = open.commands.get(i);
             if (reason != null && command.isUnchecked()) {
                 host.checkLog().refused(replica.label(), from, verdict.build());
@@ -158,7 +201,7 @@ public final class CommandChecks {
                 replica.send(peer.node, new Question(CheckMessage.PROBE, List.of()).encode());
             }
         }
-        return startNanos > 0 || !awaited.isEmpty();
+        return startNanos > 0 || !awaited.isEmpty() || (round != null && !round.comparing.isEmpty());
     }
 
     /** Asks about the unchecked commands of this list, which is ordered by deadline, unless a question is open. */
@@ -180,14 +223,16 @@ public final class CommandChecks {
             }
         }
         long id = replica.nextTag();
-        round = new Round(id, nowNanos, commands, new Question(id, payloads).encode(), new ArrayList<>());
+        Message question = new Question(id, payloads).encode();
+        round = new Round(id, nowNanos, commands, payloads, question, new ArrayList<>(), new HashSet<>());
         pursue(round, nowNanos, 0);
     }
 
     /** Asks one replica of each build, and all of them when the answer is late. */
     private void pursue(Round open, long nowNanos, long elapsedNanos) {
         List<Peer> awaited = others.awaited(open.answered);
-        if (awaited.isEmpty() || open.commands.stream().noneMatch(Submission::isUnchecked)) {
+        if ((awaited.isEmpty() && open.comparing.isEmpty())
+                || open.commands.stream().noneMatch(Submission::isUnchecked)) {
             open.commands.forEach(command -> command.checked = true);
             round = null;
             return;

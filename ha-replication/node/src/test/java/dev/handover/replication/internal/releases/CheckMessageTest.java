@@ -21,6 +21,11 @@ class CheckMessageTest {
                 .isEqualTo("01" + "0000000000000007" + "0001" + "0000000109");
         assertThat(hex(new Verdict(7, Veto.WAIVED, new Build("a", "b"), Map.of(3, "c"))))
                 .isEqualTo("02" + "0000000000000007" + "01" + "000161" + "000162" + "0001" + "0003000163");
+        Verdict partly = new Verdict(7, Veto.WAIVED, new Build("a", "b"), Map.of(3, "c"), Map.of(3, new byte[] {9}));
+        assertThat(hex(CheckMessage.decode(partly.encode().data())))
+                .as("the last release ignores the known parts, and refuses the command")
+                .isEqualTo(hex(new Verdict(7, Veto.WAIVED, new Build("a", "b"), Map.of(3, "c"))) + "0001"
+                        + "00030000000109");
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,45 @@ class CommandChecksTest {
 
         assertThat(millisFor(sender, OLD)).isLessThan(50);
         assertThat(payments()).containsExactly(OLD);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"12, 2", "21, 1", "3121, 1"})
+    void shouldRefuseOnlyThoseCommandsOfABurstWhoseUnknownPartMatters(String releases, int sender) throws Exception {
+        start(releases);
+        List<String> sent = IntStream.range(0, 600)
+                .mapToObj(i -> OLD + i + List.of("", "+0", "+5").get(i % 3))
+                .toList();
+
+        List<CompletableFuture<Integer>> answers =
+                sent.stream().map(log(sender)::submit).toList();
+
+        for (int i = 0; i < sent.size(); i++) {
+            CompletableFuture<Integer> answer = answers.get(i);
+            if (sent.get(i).endsWith("+5")) {
+                assertThatThrownBy(() -> answer.get(30, SECONDS)).hasMessageContaining("without its unknown fields");
+            } else {
+                answer.get(30, SECONDS);
+            }
+        }
+        assertThat(payments()).hasSize(400);
+        assertThat(millisFor(sender, OLD + "+0")).isLessThan(50);
+    }
+
+    @Test
+    void shouldHoldACommandWhileItsSenderComparesIt() throws Exception {
+        start("221");
+        CompletableFuture<Void> decoded = holdChecksOn(3);
+        CompletableFuture<Integer> answer = log(2).submit(OLD + "+5");
+        CompletableFuture<Void> compared = holdChecksOn(2);
+        decoded.complete(null);
+
+        cluster.sleep(Duration.ofSeconds(3)); // longer than the wait for a silent node
+        assertThat(answer).isNotDone();
+        compared.complete(null);
+
+        assertThatThrownBy(() -> answer.get(30, SECONDS)).hasCauseInstanceOf(CommandRejectedException.class);
+        assertThat(payments()).isEmpty();
     }
 
     @Test

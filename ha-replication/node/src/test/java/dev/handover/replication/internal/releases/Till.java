@@ -1,5 +1,7 @@
 package dev.handover.replication.internal.releases;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.handover.replication.Command;
 import dev.handover.replication.typed.Codec;
 import dev.handover.replication.typed.TypedStateMachine;
@@ -8,7 +10,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** Lists payments. Release n reads those that begin with a digit up to n. */
+/**
+ * Lists payments. Release n reads those that begin with a digit up to n. Release 1 skips a tip after a plus sign, and
+ * the others read "+0" as no tip.
+ */
 final class Till extends TypedStateMachine<String, Integer> {
     final List<String> payments = new ArrayList<>();
     final AtomicInteger checks = new AtomicInteger();
@@ -16,8 +21,26 @@ final class Till extends TypedStateMachine<String, Integer> {
     private final int release;
 
     Till(int release) {
-        super(Codec.text(text -> text, text -> read(text, release)), Codec.text(String::valueOf, Integer::valueOf));
+        super(new Payments(release), Codec.text(String::valueOf, Integer::valueOf));
         this.release = release;
+    }
+
+    private record Payments(int release) implements Codec<String> {
+        @Override
+        public byte[] encode(String payment) {
+            return payment.getBytes(UTF_8);
+        }
+
+        @Override
+        public String decode(byte[] bytes) {
+            return read(new String(bytes, UTF_8), release).replaceFirst(release == 1 ? "\\+.*" : "\\+0$", "");
+        }
+
+        @Override
+        public Revision<String> revise(byte[] bytes, String expected) {
+            boolean skips = release == 1 && new String(bytes, UTF_8).contains("+");
+            return new Revision<>(decode(bytes), skips ? this::encode : null);
+        }
     }
 
     private static String read(String payment, int release) {
