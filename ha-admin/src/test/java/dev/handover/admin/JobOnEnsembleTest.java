@@ -48,6 +48,7 @@ class JobOnEnsembleTest {
         Child.endWithParent();
         HaNode node = HaNode.builder()
                 .configurationStore(ZooKeeperConfigurationStore.builder(arguments[0])
+                        .cluster("handover")
                         .sessionTimeout(Duration.ofSeconds(4))
                         .build())
                 .transport(NettyTransport.listen("127.0.0.1", 0))

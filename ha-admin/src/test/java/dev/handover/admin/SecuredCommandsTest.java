@@ -74,7 +74,9 @@ class SecuredCommandsTest {
             NettyTransport transport =
                     NettyTransport.builder("127.0.0.1", 0).tls(tls("a")).build();
             try (HaNode a = HaNode.builder(NodeId.of("a"))
-                    .configurationStore(ZooKeeperConfigurationStore.connect(zooKeeper.connectString()))
+                    .configurationStore(ZooKeeperConfigurationStore.builder(zooKeeper.connectString())
+                            .cluster("handover")
+                            .build())
                     .transport(transport)
                     .dataDirectory(directory.resolve("data"))
                     .storage(new StorageOptions(1 << 20, 0))

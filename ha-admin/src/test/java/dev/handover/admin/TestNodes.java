@@ -34,7 +34,8 @@ final class TestNodes {
     }
 
     static ConfigurationStore zooKeeperStore(String servers) {
-        return host().zooKeeper(servers, ZooKeeperConfigurationStore.builder(servers));
+        return host().zooKeeper(
+                        servers, ZooKeeperConfigurationStore.builder(servers).cluster("handover"));
     }
 
     /** Returns a node with small files whose store is in H2 or in a simulated database, to be started. */

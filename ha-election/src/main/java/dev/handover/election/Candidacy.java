@@ -35,6 +35,7 @@ final class Candidacy implements LeadershipSource {
     private final LeadershipRelease release;
     private final Expectations expectations;
     private final Beat beat;
+    private final ElectionNamespace namespace;
     private boolean entering;
     private boolean creating;
 
@@ -47,12 +48,19 @@ final class Candidacy implements LeadershipSource {
         expectations = new Expectations(path, state.loop, settings.operationTimeout(), this::current);
         release = new LeadershipRelease(state, client, tasks, expectations);
         beat = new Beat(state.loop, this::beatMillis, this::read);
+        namespace = new ElectionNamespace(state, client, this::stayOut);
     }
 
     void start() {
         curator.getConnectionStateListenable().addListener(connectionListener, Runnable::run);
         state.loop.execute(beat);
         state.loop.execute(this::watchDeadline);
+    }
+
+    /** Waits briefly for ZooKeeper, and returns the refusal if the election belongs to another namespace. */
+    @Nullable
+    String awaitRefusal() {
+        return namespace.awaitRefusal();
     }
 
     @Override
@@ -161,6 +169,10 @@ final class Candidacy implements LeadershipSource {
     }
 
     private void observed(ZooKeeper zooKeeper, View seen) {
+        if (!namespace.admits(zooKeeper, seen)) {
+            leadership.end("its session has ended, or the znodes of the election were deleted");
+            return;
+        }
         state.know(seen);
         beat.adjust(); // a new session or leader may have a shorter time-out
         bid.observe(seen);
@@ -229,6 +241,15 @@ final class Candidacy implements LeadershipSource {
         if (ZooKeeperRefusals.isLasting(code)) {
             state.problems.warn(subject, reason);
         }
+        retryBecause(reason);
+    }
+
+    private void stayOut(String subject, String reason) {
+        state.problems.warn(subject, reason);
+        retryBecause(reason);
+    }
+
+    private void retryBecause(String reason) {
         state.claim.doubt(reason);
         state.claim.explain(reason);
         state.listeners.notifyOfChanges();

@@ -20,4 +20,5 @@ record CandidacySettings(
         @Nullable LivenessPort liveness,
         @Nullable Supplier<SSLContext> livenessTls,
         @Nullable LeaderChanges changes,
-        boolean observes) {}
+        boolean observes,
+        @Nullable String namespace) {}

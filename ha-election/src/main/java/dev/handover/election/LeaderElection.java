@@ -115,7 +115,8 @@ public final class LeaderElection implements Pausable, AutoCloseable {
                 liveness,
                 builder.fastTakeOverTls,
                 records == null ? null : new LeaderChanges(records::record),
-                builder.observes);
+                builder.observes,
+                builder.observes ? null : builder.namespace);
         candidacy = new Candidacy(client, path, settings, instance, tasks);
         Consumer<? super Leadership> listener = builder.listener;
         if (listener != null) {
@@ -127,9 +128,19 @@ public final class LeaderElection implements Pausable, AutoCloseable {
         session.start();
     }
 
+    private LeaderElection admitted() {
+        String refusal = candidacy.awaitRefusal();
+        if (refusal != null) {
+            close();
+            throw new IllegalStateException(refusal);
+        }
+        return this;
+    }
+
     /**
-     * Returns a builder for an election on the application's client, which stays open. Its namespace is not used, so
-     * make that a part of the path.
+     * Returns a builder for an election on the application's client, which stays open. The path is not below the
+     * client's namespace. An election belongs to the first namespace that uses it, and refuses candidates of another
+     * one. So begin the path with the namespace.
      *
      * <p>By default, Curator replaces the client's connect string by the addresses in the ensemble's configuration. If
      * these cannot be reached from here, because of a mapped port, a proxy or TLS, build the client with {@code
@@ -141,7 +152,7 @@ public final class LeaderElection implements Pausable, AutoCloseable {
      */
     public static Builder builder(CuratorFramework client, String path) {
         Builder builder = new Builder(client, "", path);
-        CuratorSettings.warnOfElection(client.getNamespace(), path);
+        builder.internals().accept(client.getNamespace());
         return builder;
     }
 
@@ -370,6 +381,8 @@ public final class LeaderElection implements Pausable, AutoCloseable {
         private final @Nullable CuratorFramework client;
         private final String servers; // of the own client; without the chroot, which the client could not create
         private final String path;
+        private final String givenPath;
+        private @Nullable String namespace;
         private Duration sessionTimeout = Duration.ofSeconds(10);
         private String name = "";
         private int priority;
@@ -403,6 +416,7 @@ public final class LeaderElection implements Pausable, AutoCloseable {
                         "path '/' is ZooKeeper's own; give the election one such as /jobs/billing");
             }
             this.client = client;
+            givenPath = path;
             servers = client == null ? ConnectStrings.servers(connectString) : "";
             this.path = client == null ? ConnectStrings.chroot(connectString) + path : path;
         }
@@ -635,8 +649,22 @@ public final class LeaderElection implements Pausable, AutoCloseable {
         }
 
         /**
-         * Starts the election and becomes a candidate. Does not wait for ZooKeeper.
+         * Returns a setter for the namespace of the Curator client whose settings Spring has copied. Not for
+         * applications.
          *
+         * @hidden
+         */
+        public Consumer<String> internals() {
+            // A path that begins with the namespace means the same znode to a client without one.
+            return given -> namespace = (givenPath + "/").startsWith("/" + given + "/") ? "/" : "/" + given;
+        }
+
+        /**
+         * Starts the election and becomes a candidate. On the application's client, it waits up to 5 s to check the
+         * namespace, or 1 s if the client has none or the path begins with it. If ZooKeeper answers later, a refused
+         * candidate stays out, and {@link LeaderElection#vacancy} has the reason. Otherwise it does not wait.
+         *
+         * @throws IllegalStateException if the election belongs to another Curator namespace
          * @throws IOException if the port of {@link #fastTakeOver} cannot be opened, or the directory of {@link
          *     #recordFailovers} cannot be created
          */
@@ -652,14 +680,14 @@ public final class LeaderElection implements Pausable, AutoCloseable {
                 throw new IllegalStateException(
                         "the Curator client is " + given.getState() + "; start it before the election at " + path);
             }
-            return new LeaderElection(this, given, false);
+            return new LeaderElection(this, given, false).admitted();
         }
 
         private LeaderElection startWithOwnClient() throws IOException {
             CuratorFramework own = OwnClient.create(servers, sessionTimeout, tls, access);
             try {
                 own.start();
-                return new LeaderElection(this, own, true);
+                return new LeaderElection(this, own, true).admitted();
             } catch (IOException | RuntimeException e) {
                 own.close();
                 throw e;

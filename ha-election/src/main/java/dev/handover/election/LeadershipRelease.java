@@ -262,8 +262,10 @@ final class LeadershipRelease {
         }
         released.whenComplete((done, failure) -> state.loop.execute(() -> {
             ZooKeeper zooKeeper = state.connection.handle();
-            View now = state.view;
-            if (zooKeeper == null || now == null || failure != null) {
+            if (state.view == null) { // it has never entered
+                left.complete(null);
+                return;
+            } else if (zooKeeper == null || failure != null) {
                 left.completeExceptionally(
                         failure != null ? failure : new IOException("no connection: " + state.connection.trouble()));
                 return;

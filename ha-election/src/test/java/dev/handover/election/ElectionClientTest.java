@@ -41,7 +41,7 @@ class ElectionClientTest {
         curator = ensemble.client(ensemble.connectString(), LONG);
         curator.blockUntilConnected();
         CandidacySettings settings = new CandidacySettings(
-                "a", 0, "", null, LONG, LONG, LONG, ZooKeeperAccess.OPEN, null, null, null, false);
+                "a", 0, "", null, LONG, LONG, LONG, ZooKeeperAccess.OPEN, null, null, null, false, null);
         state = new CandidacyState(curator, PATH, settings, instance);
     }
 

@@ -91,6 +91,16 @@ class ZooKeeperAutoConfigurationTest {
                     .hasMessageContainingAll("handover.cluster", "'/production'", "'/staging'"));
             staging.withPropertyValues("handover.cluster=shop-staging")
                     .run(context -> assertThat(context).hasSingleBean(HaNode.class));
+
+            ApplicationContextRunner elects = plain.withPropertyValues(
+                    "handover.store=zookeeper",
+                    "handover.election.path=/jobs/billing",
+                    "handover.election.candidate=a");
+            in(elects, client, "production").run(context -> assertThat(context).hasBean("handoverElection"));
+            in(elects, client, "staging").run(context -> assertThat(context)
+                    .getFailure()
+                    .rootCause()
+                    .hasMessageContainingAll("handover.election.path", "'/production'", "'/staging'"));
         }
     }
 

@@ -73,7 +73,7 @@ final class ClaimApplication extends ZooKeeperOperation<String> {
                 ? ""
                 : "the default cluster in this ZooKeeper belongs to " + application(owner) + ", and this is "
                         + application(names.get(0)) + ". Both would share their sessions, jobs and state. Give this"
-                        + " application its own handover.cluster, in plain Java cluster(String) of the store. Only if"
+                        + " application its own handover.cluster. Only if"
                         + " the stored state is its own, as after a change of its name, run in zkCli.sh: delete "
                         + path;
     }

@@ -33,7 +33,7 @@ import org.slf4j.Logger;
  *         .clientAddress("127.0.0.1", 2181)
  *         .start()) {
  *     zooKeeper.awaitServing(Duration.ofSeconds(10));
- *     ConfigurationStore store = ZooKeeperConfigurationStore.connect(zooKeeper.connectString());
+ *     var store = ZooKeeperConfigurationStore.builder(zooKeeper.connectString()).cluster("orders").build();
  * }
  * }</pre>
  *
@@ -115,7 +115,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
                 + (termination.isDone() ? ", ended" : "") + "]";
     }
 
-    /** Returns {@code host:port} of this server, for {@code ZooKeeperConfigurationStore.connect}. */
+    /** Returns {@code host:port} of this server, for {@code ZooKeeperConfigurationStore.builder}. */
     public String connectString() {
         boolean wildcard =
                 clientAddress.getAddress() != null && clientAddress.getAddress().isAnyLocalAddress();

@@ -14,7 +14,7 @@ import org.apache.zookeeper.data.ACL;
  *
  * <pre>{@code
  * ZooKeeperAccess access = ZooKeeperAccess.digest("orders", password);
- * ZooKeeperConfigurationStore.builder("zk1:2181,zk2:2181").access(access).build()
+ * ZooKeeperConfigurationStore.builder("zk1:2181,zk2:2181").cluster("orders").access(access).build()
  * LeaderElection.builder("zk1:2181,zk2:2181", "/jobs/billing").access(access)...
  * }</pre>
  *

@@ -72,6 +72,7 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
     private final String connectString;
     private final String cluster;
     private final boolean isNamedByApplication;
+    private final boolean isNameless;
     private final @Nullable ZooKeeperTls tls;
     private final @Nullable NamespaceClaim namespace;
     private final UUID instance = UUID.randomUUID();
@@ -88,6 +89,7 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
         this.connectString = connectString;
         cluster = builder.cluster;
         isNamedByApplication = builder.naming.isNamedByApplication;
+        isNameless = !builder.namesCluster && builder.naming.application.isEmpty();
         unclaimed = builder.namesCluster ? List.of() : builder.naming.application;
         tls = builder.tls;
         namespace = builder.naming.namespace == null
@@ -109,7 +111,8 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
     }
 
     /**
-     * Returns a store with default options that begins to connect in the background.
+     * Returns a store of the cluster {@code handover} for tools, which begins to connect in the background. A node
+     * refuses it, because it needs {@link Builder#cluster}.
      *
      * @param connectString {@code host:port} of ZooKeeper's servers, separated by commas; then a chroot if there is
      *     one, as in {@code zk1:2181,zk2:2181/shop}, which is created if it does not exist
@@ -119,7 +122,7 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
         return builder(connectString).build();
     }
 
-    /** Returns a builder for a store with other options; the connect string is the same as for {@link #connect}. */
+    /** Returns a builder for the store of a node or a tool; the connect string is the same as for {@link #connect}. */
     public static Builder builder(String connectString) {
         return new Builder(connectString, null);
     }
@@ -127,9 +130,8 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
     /**
      * Returns a builder for a store with the servers, chroot, credentials and access list of the application's client.
      * The store opens a session of its own, and leaves the client open. Its znodes are not below the client's
-     * namespace, and a cluster refuses the replicas of a second namespace: separate applications with {@link
-     * Builder#cluster}. Two namespaces that name the same cluster share it, with a warning. If the client uses TLS,
-     * set {@link Builder#tls}.
+     * namespace, so separate applications and environments with {@link Builder#cluster}. Two namespaces that name the
+     * same cluster share it, with a warning. If the client uses TLS, set {@link Builder#tls}.
      *
      * @param client a started client from {@code CuratorFrameworkFactory}
      */
@@ -319,6 +321,13 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
      */
     @Override
     public ConfigurationStore forNode(NodeId node, String cluster) {
+        if (isNameless) {
+            throw new IllegalArgumentException("the ZooKeeper store of node " + node + " needs the name of a cluster,"
+                    + " or all applications on this ZooKeeper would share their jobs and state. Use"
+                    + " ZooKeeperConfigurationStore.builder(...).cluster(\"NAME\").build() with a name of its own. An"
+                    + " application that has run without a name keeps its state and leaders with"
+                    + " cluster(\"handover\") there. Do not change HaNode.Builder.cluster");
+        }
         synchronized (nodes) {
             if (closed) {
                 throw new IllegalStateException("the configuration store for node " + node
@@ -463,7 +472,7 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
         return "ZooKeeperConfigurationStore[" + paths.root() + ", " + session + "]";
     }
 
-    /** Options of a store. Each has a default. */
+    /** Options of a store. A node needs {@link #cluster}, and all others have a default. */
     public static final class Builder {
         private static final Duration SHORTEST = Duration.ofMillis(100);
         private static final Duration LONGEST = Duration.ofHours(1);
@@ -486,10 +495,9 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
         }
 
         /**
-         * Sets the znode below which everything is stored; default {@code handover}. Several names may be joined by
+         * Sets the znode below which everything is stored; required for a node. Several names may be joined by
          * slashes. Applications that share a ZooKeeper need different ones, or connect strings with different chroots;
-         * {@code HaNode.Builder.cluster} does not separate them here. The default belongs to the first application
-         * that uses it. An application in plain Java has no name, so two of them are not distinguished.
+         * {@code HaNode.Builder.cluster} does not separate them here. A tool without a name uses {@code handover}.
          */
         public Builder cluster(String newCluster) {
             cluster = newCluster;
@@ -566,9 +574,6 @@ public final class ZooKeeperConfigurationStore implements ConfigurationStore, Ex
             check("watch refresh interval", watchRefreshInterval);
             String servers = ConnectStrings.check(
                     client == null ? connectString : CuratorSettings.connectString(client, tls != null));
-            if (naming.namespace != null && !namesCluster) {
-                CuratorSettings.warnOfNamespace(naming.namespace);
-            }
             ZooKeeperAccess chosen = access;
             if (chosen == null) {
                 chosen = client == null ? ZooKeeperAccess.OPEN : CuratorSettings.access(client, "/" + cluster);

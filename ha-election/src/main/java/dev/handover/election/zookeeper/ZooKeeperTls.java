@@ -26,7 +26,7 @@ import org.apache.zookeeper.common.X509Util;
  *
  * <pre>{@code
  * ZooKeeperTls tls = ZooKeeperTls.trusting(Path.of("ca.p12"), "secret").key(Path.of("a.p12"), "secret");
- * ZooKeeperConfigurationStore.builder("zk1:2281,zk2:2281").tls(tls).build()
+ * ZooKeeperConfigurationStore.builder("zk1:2281,zk2:2281").cluster("orders").tls(tls).build()
  * LeaderElection.builder("zk1:2281,zk2:2281", "/jobs/billing").tls(tls)...
  * CuratorFrameworkFactory.builder().connectString("zk1:2281,zk2:2281").zkClientConfig(tls.clientConfig())...
  * }</pre>

@@ -215,35 +215,36 @@ class ZooKeeperAccessTest {
     }
 
     @Test
-    void shouldWarnOfANamespaceUnlessTheClusterIsNamed() {
-        Logger logger = (Logger) LoggerFactory.getLogger(CuratorSettings.class);
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        logger.addAppender(log);
+    void shouldRefuseANodeWithoutTheNameOfACluster() throws Exception {
         try (CuratorFramework client = curator().build()) {
             client.start();
-            ZooKeeperConfigurationStore.builder(client).build().close();
-            ZooKeeperConfigurationStore.builder(client.usingNamespace("shop"))
-                    .cluster("handover")
-                    .build()
-                    .close();
-            ZooKeeperConfigurationStore.builder(client.usingNamespace("billing"))
-                    .build()
-                    .close();
-        } finally {
-            logger.detachAppender(log);
+            for (var builder : List.of(
+                    ZooKeeperConfigurationStore.builder(client),
+                    ZooKeeperConfigurationStore.builder(server.connectString()),
+                    ZooKeeperConfigurationStore.builder(server.connectString() + "/nameless"))) {
+                try (ZooKeeperConfigurationStore store = builder.build()) {
+                    assertThatThrownBy(() -> store.forNode(A.node(), "shop"))
+                            .isInstanceOf(IllegalArgumentException.class)
+                            .hasMessageContaining("cluster(\"handover\")");
+                }
+            }
         }
-        assertThat(log.list).singleElement().asString().contains("'billing'", "handover.cluster");
+        boot(named("/nameless", "")); // leaves the claim of the last release in plain Java
+        var upgraded = ZooKeeperConfigurationStore.builder(server.connectString() + "/nameless");
+        try (ZooKeeperConfigurationStore store = upgraded.cluster("handover").build()) {
+            assertThat(Await.get(store.groups())).containsExactly(GROUP);
+        }
+        boot(upgraded);
     }
 
     @Test
     void shouldRefuseTheReplicasOfASecondNamespaceUnlessTheClusterIsNamed() throws Exception {
         try (CuratorFramework client = curator().build()) {
             client.start();
-            boot(ZooKeeperConfigurationStore.builder(client.usingNamespace("shop")));
-            boot(ZooKeeperConfigurationStore.builder(client.usingNamespace("shop")));
+            boot(ofSpring(client.usingNamespace("shop")));
+            boot(ofSpring(client.usingNamespace("shop")));
 
-            var billing = ZooKeeperConfigurationStore.builder(client.usingNamespace("billing"));
+            var billing = ofSpring(client.usingNamespace("billing"));
             assertThatThrownBy(() -> boot(billing))
                     .cause()
                     .isInstanceOf(StoreRefusedException.class)
@@ -349,6 +350,12 @@ class ZooKeeperAccessTest {
         assertThat(refusal(named("/renamed", "shop"))).contains("belongs to the application 'store'");
     }
 
+    private static ZooKeeperConfigurationStore.Builder ofSpring(CuratorFramework client) {
+        var builder = ZooKeeperConfigurationStore.builder(client);
+        builder.internals().application = List.of("");
+        return builder;
+    }
+
     private static ZooKeeperConfigurationStore.Builder named(String chroot, String application) {
         var builder = ZooKeeperConfigurationStore.builder(server.connectString() + chroot);
         builder.internals().application = List.of(application);
@@ -385,23 +392,6 @@ class ZooKeeperAccessTest {
         try (ZooKeeperConfigurationStore store = builder.build()) {
             return Await.get(store.internals().claimCluster());
         }
-    }
-
-    @Test
-    void shouldWarnOfANamespaceThatThePathOfAnElectionLacks() {
-        Logger logger = (Logger) LoggerFactory.getLogger(CuratorSettings.class);
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        logger.addAppender(log);
-        try (CuratorFramework client = curator().build()) {
-            client.start();
-            LeaderElection.builder(client, "/billing");
-            LeaderElection.builder(client.usingNamespace("shop"), "/shop/billing");
-            LeaderElection.builder(client.usingNamespace("staging"), "/billing");
-        } finally {
-            logger.detachAppender(log);
-        }
-        assertThat(log.list).singleElement().asString().contains("/staging/billing");
     }
 
     /** ZooKeeper does not promise this text, so the test also runs with the oldest supported client. */

@@ -54,7 +54,9 @@ class ZooKeeperMembershipTest {
     }
 
     private ZooKeeperConfigurationStore open() {
-        ZooKeeperConfigurationStore store = ZooKeeperConfigurationStore.connect(server.connectString());
+        ZooKeeperConfigurationStore store = ZooKeeperConfigurationStore.builder(server.connectString())
+                .cluster("handover")
+                .build();
         stores.add(store);
         return store;
     }

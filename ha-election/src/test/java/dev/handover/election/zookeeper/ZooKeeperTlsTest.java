@@ -89,8 +89,10 @@ class ZooKeeperTlsTest {
     void shouldKnowWhenItsCertificatesEndAlsoAfterTheyWereReplaced() throws Exception {
         Path keys = Files.copy(store("client"), directory.resolve("replaced.p12"));
         ZooKeeperTls tls = ZooKeeperTls.trusting(store("ca"), PASSWORD).key(keys, PASSWORD);
-        try (ZooKeeperConfigurationStore store =
-                ZooKeeperConfigurationStore.builder(servers()).tls(tls).build()) {
+        try (ZooKeeperConfigurationStore store = ZooKeeperConfigurationStore.builder(servers())
+                .cluster("orders")
+                .tls(tls)
+                .build()) {
             Expiring ofNode = (Expiring) store.forNode(NodeId.of("a"), "default");
             List<Expiring.Expiry> ends = ofNode.expiries();
             assertThat(ends).hasSize(2);

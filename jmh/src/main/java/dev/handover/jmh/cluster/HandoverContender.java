@@ -155,7 +155,9 @@ final class HandoverContender implements Contender {
         if (voters) {
             builder.voters(voters(layout));
         } else {
-            builder.configurationStore(ZooKeeperConfigurationStore.connect(layout.zooKeeper()));
+            builder.configurationStore(ZooKeeperConfigurationStore.builder(layout.zooKeeper())
+                    .cluster("handover")
+                    .build());
         }
         if (archive) {
             builder.archive(ArchiveStores.open("file:" + archive(layout)));

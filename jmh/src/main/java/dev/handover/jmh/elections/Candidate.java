@@ -99,6 +99,7 @@ public final class Candidate {
             builder.database(database, cluster);
         } else {
             builder.configurationStore(ZooKeeperConfigurationStore.builder(store + "/" + cluster)
+                    .cluster("handover")
                     .sessionTimeout(Duration.ofMillis(SESSION_MILLIS))
                     .build());
         }

@@ -240,7 +240,9 @@ public final class ManyGroups {
                         directory,
                         Collections.nCopies(NODES, 0),
                         builder -> settings.apply(builder.configurationStore(
-                                ZooKeeperConfigurationStore.connect(zooKeeper.connectString()))),
+                                ZooKeeperConfigurationStore.builder(zooKeeper.connectString())
+                                        .cluster("handover")
+                                        .build())),
                         measurement);
             }
         } finally {

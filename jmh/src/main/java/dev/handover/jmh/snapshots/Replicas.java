@@ -60,7 +60,9 @@ final class Replicas implements AutoCloseable {
     /** Starts a replica with the data in its directory, and returns immediately. */
     Replica start(String id, LargeState state) throws IOException {
         HaNode.Builder builder = HaNode.builder(NodeId.of(id))
-                .configurationStore(ZooKeeperConfigurationStore.connect(zooKeeper.connectString()))
+                .configurationStore(ZooKeeperConfigurationStore.builder(zooKeeper.connectString())
+                        .cluster("handover")
+                        .build())
                 .transport(NettyTransport.listen("127.0.0.1", 0))
                 .dataDirectory(data(id))
                 .storage(StorageOptions.defaults().withSegmentBytes(4 << 20))

@@ -17,7 +17,9 @@ final class ElectionProcess {
     public static void main(String[] arguments) throws Exception {
         Child.endWithParent();
         HaNode node = HaNode.builder(NodeId.of(arguments[1]))
-                .configurationStore(ZooKeeperConfigurationStore.connect(arguments[0]))
+                .configurationStore(ZooKeeperConfigurationStore.builder(arguments[0])
+                        .cluster("handover")
+                        .build())
                 .transport(NettyTransport.listen("127.0.0.1", 0))
                 .dataDirectory(Path.of(arguments[2]))
                 .failureTimeout(Duration.ofSeconds(4)) // also on a busy machine

@@ -27,7 +27,9 @@ final class NodeInstance implements Instance {
     /** @param maxFeatureLevel as in {@link HaNode.Builder#maxFeatureLevel}; 0 for the default */
     NodeInstance(String name, String group, String zooKeeper, Path directory, int maxFeatureLevel) {
         HaNode.Builder builder = HaNode.builder(NodeId.of(name))
-                .configurationStore(ZooKeeperConfigurationStore.connect(zooKeeper))
+                .configurationStore(ZooKeeperConfigurationStore.builder(zooKeeper)
+                        .cluster("handover")
+                        .build())
                 .transport(connections.transport())
                 .dataDirectory(directory)
                 .commandTimeout(LIMIT);

@@ -53,7 +53,9 @@ final class StoredData implements AutoCloseable {
                 .candidate("a")
                 .start();
         node = HaNode.builder(NodeId.of("a"))
-                .configurationStore(ZooKeeperConfigurationStore.connect(zooKeeper.connectString()))
+                .configurationStore(ZooKeeperConfigurationStore.builder(zooKeeper.connectString())
+                        .cluster("handover")
+                        .build())
                 .transport(NettyTransport.listen("127.0.0.1", 0))
                 .dataDirectory(directory.resolve("a"))
                 .start();

@@ -73,7 +73,9 @@ final class StoredHistory implements AutoCloseable {
         zooKeeper.awaitServing(LIMIT);
         for (String name : List.of("a", "b")) {
             HaNode.Builder builder = HaNode.builder(NodeId.of(name))
-                    .configurationStore(ZooKeeperConfigurationStore.connect(zooKeeper.connectString()))
+                    .configurationStore(ZooKeeperConfigurationStore.builder(zooKeeper.connectString())
+                            .cluster("handover")
+                            .build())
                     .transport(NettyTransport.listen("127.0.0.1", 0))
                     .dataDirectory(directory.resolve(name))
                     .storage(new StorageOptions(64 << 10, 0))

@@ -181,6 +181,7 @@ final class KvServer implements AutoCloseable {
     private ConfigurationStore connectToZooKeeper() {
         String servers = Objects.requireNonNull(options.zooKeeper(), "--zookeeper");
         return keep(ZooKeeperConfigurationStore.builder(servers)
+                .cluster("handover") // where ha-admin looks first; your application needs a name of its own
                 .access(options.access())
                 .build());
     }

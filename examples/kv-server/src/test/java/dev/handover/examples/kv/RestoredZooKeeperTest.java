@@ -103,6 +103,7 @@ class RestoredZooKeeperTest {
     private HaNode node(String id) throws IOException {
         return HaNode.builder(NodeId.of(id))
                 .configurationStore(ZooKeeperConfigurationStore.builder("127.0.0.1:" + port)
+                        .cluster("handover")
                         .sessionTimeout(Duration.ofSeconds(4))
                         .build())
                 .transport(NettyTransport.listen("127.0.0.1", 0))

@@ -119,6 +119,7 @@ class SharedZooKeeperTest {
             server.start();
             server.awaitServing(); // its user owns what is stored
             ConfigurationStore wrongPassword = ZooKeeperConfigurationStore.builder(zooKeeper.connectString())
+                    .cluster("handover")
                     .access(ZooKeeperAccess.digest("kv", "wrong"))
                     .build();
             try (HaNode other = node("b", "default", wrongPassword)) {

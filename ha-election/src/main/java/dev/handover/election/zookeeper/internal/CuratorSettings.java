@@ -37,32 +37,6 @@ public final class CuratorSettings {
 
     private CuratorSettings() {}
 
-    /** Warns if the client has a namespace that the path of its election lacks. */
-    public static void warnOfElection(String namespace, String path) {
-        if (!namespace.isEmpty() && !(path + "/").contains("/" + namespace + "/")) {
-            LOG.warn(
-                    "The namespace '{}' of the Curator client does not apply to the election {}, so applications with"
-                            + " other namespaces share it, and only one of them leads. To separate them, stop all"
-                            + " candidates and change the path to /{}{}, in Spring handover.election.path",
-                    namespace,
-                    path,
-                    namespace,
-                    path);
-        }
-    }
-
-    /** Warns if the client has a namespace, which does not separate stores with the default cluster. */
-    public static void warnOfNamespace(String namespace) {
-        if (!namespace.isEmpty()) {
-            LOG.warn(
-                    "The namespace '{}' of the Curator client does not apply to Handover. All applications that use"
-                            + " /handover in this ZooKeeper form one cluster, and only one of them runs a job of a"
-                            + " given name. Give each application its own handover.cluster, in plain Java"
-                            + " cluster(String). The one that keeps the stored state sets it to 'handover'",
-                    namespace);
-        }
-    }
-
     /**
      * Returns the client's servers and chroot.
      *

@@ -16,7 +16,7 @@ public interface ZooKeeperInternals {
         public @Nullable String namespace;
 
         /** The names of the application, of which the first claims the default cluster. Plain Java has none. */
-        public List<String> application = List.of("");
+        public List<String> application = List.of();
     }
 
     /** Claims the cluster for the application and its Curator namespace. Returns the refusal, or an empty text. */

@@ -133,10 +133,8 @@ final class ZooKeeperBeans {
         HandoverProperties.Election settings = properties.election();
         ZooKeeperSource source =
                 new ZooKeeperSource(properties.zookeeper(), connectString(details, embedded, local), clients);
-        LeaderElection.Builder builder = checked(
-                "handover.election.path",
-                () -> LeaderElection.builder(source.connectString(), String.valueOf(settings.path())));
-        source.checkElection(String.valueOf(settings.path()));
+        LeaderElection.Builder builder =
+                checked("handover.election.path", () -> source.newElection(String.valueOf(settings.path())));
         boolean observes = properties.archive().rehearse() || elections.declinesInZooKeeper(); // would run no job
         builder.observer(observes).eligible(colour.stream().noneMatch(InstanceColour::isUsed));
         InetSocketAddress address = observes ? null : embeddedSettings.fastTakeOverAddress();

@@ -1,5 +1,6 @@
 package dev.handover.spring.internal.zookeeper;
 
+import dev.handover.election.LeaderElection;
 import dev.handover.election.zookeeper.ZooKeeperAccess;
 import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.election.zookeeper.internal.CuratorSettings;
@@ -55,11 +56,12 @@ final class ZooKeeperSource {
         return builder;
     }
 
-    /** Warns if the client's namespace does not separate the election of this path. */
-    void checkElection(String path) {
+    LeaderElection.Builder newElection(String path) {
+        LeaderElection.Builder builder = LeaderElection.builder(connectString, path);
         if (client != null) {
-            CuratorSettings.warnOfElection(client.getNamespace(), path);
+            builder.internals().accept(client.getNamespace());
         }
+        return builder;
     }
 
     /**
@@ -77,10 +79,6 @@ final class ZooKeeperSource {
             LOG.debug("the owner of the cluster is checked when the first group starts", e);
         }
         return store;
-    }
-
-    String connectString() {
-        return connectString;
     }
 
     /** Returns the access for the znodes below this path. Properties take precedence over the client. */

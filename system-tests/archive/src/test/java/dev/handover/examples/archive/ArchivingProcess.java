@@ -47,7 +47,9 @@ final class ArchivingProcess {
                 .withRetention(Duration.ofMinutes(1));
         try (InMemoryNetwork network = new InMemoryNetwork()) {
             HaNode node = HaNode.builder(NodeId.of("a"))
-                    .configurationStore(ZooKeeperConfigurationStore.connect(arguments[1]))
+                    .configurationStore(ZooKeeperConfigurationStore.builder(arguments[1])
+                            .cluster("handover")
+                            .build())
                     .transport(network.transport())
                     .dataDirectory(Path.of(arguments[0]))
                     .storage(new StorageOptions(4 << 20, 0))

@@ -19,7 +19,9 @@ public final class TestZooKeeper implements AutoCloseable {
 
     /** Returns a new connection. */
     public CuttableStore connect() {
-        return new CuttableStore(ZooKeeperConfigurationStore.connect(server.connectString()));
+        return new CuttableStore(ZooKeeperConfigurationStore.builder(server.connectString())
+                .cluster("handover")
+                .build());
     }
 
     @Override
