@@ -111,7 +111,7 @@ final class Candidacy implements LeadershipSource {
                 left, state.settings.taskTimeout().plus(state.settings.operationTimeout()));
         if (refusal != null) {
             CandidacyState.LOG.warn(
-                    "{} of {}: could not leave in order, so the next leader has to wait for the end of the session: {}",
+                    "{} of {}: could not leave in order, so the next leader has to wait: {}",
                     state.settings.name(),
                     state.path,
                     refusal);
@@ -125,6 +125,11 @@ final class Candidacy implements LeadershipSource {
         expectations.close();
         state.listeners.notifyOfChanges();
         state.callbacks.close();
+    }
+
+    /** Releases a leadership that {@link #close} has kept for a task, which has returned since. Blocks. */
+    void leaveLate() {
+        release.leaveLate();
     }
 
     // ---- reading

@@ -295,8 +295,8 @@ public final class LeaderElection implements Pausable, AutoCloseable {
 
     /**
      * Ends tasks, releases the leadership and leaves the election. Blocks for up to the task time-out and the operation
-     * time-out, also on an interrupted thread. If a task does not return, the leadership is kept until the client's
-     * session ends, because the task may still work. A task that closes its own election does not wait: the election
+     * time-out, also on an interrupted thread. If a task has not returned by then, no other candidate leads until it
+     * does, or the session ends. The election's own client and port stay open for that time, on daemon threads. A task that closes its own election does not wait: the election
      * closes when the task has returned. A task that has called {@link System#exit} counts as returned, so a shutdown
      * hook can close the election. Closing twice has no effect.
      */
@@ -324,20 +324,40 @@ public final class LeaderElection implements Pausable, AutoCloseable {
             session.close();
             candidacy.close();
             tasks.close();
-            LivenessPort port = liveness;
-            if (port != null) {
-                port.close();
-            }
             FailoverFile records = failovers;
             if (records != null) {
                 records.close();
             }
-            CuratorFramework own = ownClient;
-            if (own != null) {
-                own.close();
+            CompletableFuture<Void> returned = tasks.whenReturned();
+            if (returned.isDone()) {
+                disconnect();
+            } else { // the end of the port or of the session would let another candidate begin beside the task
+                Thread late = new Thread(() -> leaveAfter(returned), "handover-election-" + name + "-close");
+                late.setDaemon(true);
+                late.start();
             }
         } finally {
             ended.countDown();
+        }
+    }
+
+    private void leaveAfter(CompletableFuture<Void> returned) {
+        returned.join();
+        try {
+            candidacy.leaveLate();
+        } finally {
+            disconnect();
+        }
+    }
+
+    private void disconnect() {
+        LivenessPort port = liveness;
+        if (port != null) {
+            port.close();
+        }
+        CuratorFramework own = ownClient;
+        if (own != null) {
+            own.close();
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooKeeper;
@@ -272,6 +273,34 @@ final class LeadershipRelease {
             }
             zooKeeper.delete(state.candidateNode(zooKeeper), -1, (rc, p, context) -> left.complete(null), null);
         }));
+    }
+
+    /** Deletes what {@link #leave} had to keep for a task. Call it after the election's thread has ended. Blocks. */
+    void leaveLate() {
+        ZooKeeper zooKeeper = state.connection.handle();
+        View seen = state.view;
+        if (zooKeeper == null || seen == null) {
+            return;
+        }
+        try {
+            if (seen.isLedBy(state.instance)) { // the version fails if another candidate has led since
+                zooKeeper.multi(List.of(
+                        state.asSeen(zooKeeper),
+                        Op.check(state.path, seen.changeVersion()),
+                        state.endOfLease(seen.epoch()),
+                        Op.delete(ViewReader.leader(state.path), -1),
+                        Op.delete(state.candidateNode(zooKeeper), -1)));
+            }
+        } catch (KeeperException e) {
+            CandidacyState.LOG.warn(
+                    "{} of {}: could not leave after its task ({}), so the next leader may have to wait for the end"
+                            + " of the session",
+                    state.settings.name(),
+                    state.path,
+                    e.code());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private static void refuse(CompletableFuture<Void> future, String reason) {

@@ -8,9 +8,11 @@ import dev.handover.Await;
 import dev.handover.Tier;
 import dev.handover.election.zookeeper.TcpProxy;
 import dev.handover.leadership.Leadership;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -22,6 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 @Tag(Tier.SYSTEM)
@@ -127,6 +131,36 @@ class LeaderTaskTest {
         proxy.loseAnswers(false);
         proxy.cut(); // what was lost on the way makes nonsense of the stream
         Await.until("at work again", () -> begun.get() == 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldKeepTheLeadershipUntilATaskThatOutlastsTheCloseReturns(boolean hasOwnClient) throws Exception {
+        CompletableFuture<Void> mayReturn = new CompletableFuture<>();
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        InetSocketAddress port = new InetSocketAddress("127.0.0.1", 0);
+        LeaderElection.Builder builder = hasOwnClient
+                ? LeaderElection.builder(ensemble.connectString(), "/jobs/billing")
+                : LeaderElection.builder(ensemble.client(), "/jobs/billing");
+        LeaderElection a =
+                ensemble.start(builder.candidate("a").fastTakeOver(port).taskTimeout(Duration.ofMillis(200)));
+        a.runWhileLeading(leading -> {
+            begun.complete(null);
+            mayReturn.join();
+        });
+        Await.get(begun);
+        LeaderElection b = ensemble.start(LeaderElection.builder(ensemble.client(), "/jobs/billing")
+                .candidate("b")
+                .fastTakeOver(port));
+        CompletableFuture<Boolean> overlaps = new CompletableFuture<>();
+        b.runWhileLeading(leading -> overlaps.complete(!mayReturn.isDone()));
+
+        a.close();
+        assertThat(a.isLeader()).isFalse();
+        mayReturn.completeOnTimeout(null, 2, java.util.concurrent.TimeUnit.SECONDS);
+
+        assertThat(Await.get(overlaps)).isFalse();
+        Await.until("it has left", () -> b.candidates().size() == 1);
     }
 
     @Test

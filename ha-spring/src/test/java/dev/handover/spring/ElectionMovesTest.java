@@ -184,6 +184,9 @@ class ElectionMovesTest {
                 work.bill();
             });
             first.close();
+            assertThat(election == Election.CURATOR && leadership(second).isLeader())
+                    .as("without a node, only the election would keep the next call away")
+                    .isFalse();
 
             Work next = second.getBean(Work.class);
             List<Boolean> overlaps = new CopyOnWriteArrayList<>();
