@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 final class NamespaceClaim {
     private static final Logger LOG = Loggers.of(NamespaceClaim.class);
     private static final String RECORD = "curator-namespace";
-    /** Follows the namespace in stored claims of a named cluster. No stored sample has a claim. */
+    /** Follows the namespace in claims that earlier releases have stored. No stored sample has a claim. */
     private static final String OLDER = "\nolder";
 
     private final String own;
@@ -39,13 +39,8 @@ final class NamespaceClaim {
             return CompletableFuture.completedFuture("");
         }
 
-        String claim = isDefault() ? own : own + OLDER; // as preview 12 stores it
-        return records.compareAndSet(RECORD, RecordStore.NOT_EXISTING, claim.getBytes(StandardCharsets.UTF_8))
-                .thenApply(outcome -> refusal(outcome instanceof RecordOutcome.Applied ? claim : found(outcome)));
-    }
-
-    private boolean isDefault() {
-        return cluster.equals("handover");
+        return records.compareAndSet(RECORD, RecordStore.NOT_EXISTING, own.getBytes(StandardCharsets.UTF_8))
+                .thenApply(outcome -> refusal(outcome instanceof RecordOutcome.Applied ? own : found(outcome)));
     }
 
     private static String found(RecordOutcome outcome) {

@@ -136,7 +136,7 @@ class SharedLevelTest {
     @ValueSource(strings = {"a", "c"})
     void shouldNameTheOlderNodeAndRiseAfterItsUpgrade(String old) throws Exception {
         startVoters(old);
-        assertRefused("b", "Nodes [" + old + "] run an earlier release, or have maxFeatureLevel", "Upgrade them");
+        assertRefused("b", "Nodes [" + old + "] have maxFeatureLevel", "Remove the setting");
         assertRefused(old, "This node has maxFeatureLevel (handover.max-feature-level) 2", "Remove the setting");
         assertThatThrownBy(() -> states.get("b")
                         .transaction()

@@ -146,8 +146,7 @@ public final class LevelRequests implements SharedStateLevel {
 
     private String obstacle() {
         if (setting() < LEVEL) {
-            return "This node has " + SETTING + " " + setting() + ". Remove the setting on all nodes when you no longer"
-                    + " need the way back to an earlier release";
+            return "This node has " + SETTING + " " + setting() + ". Remove the setting on all nodes";
         }
         List<NodeId> here = announced()
                 .filter(member -> member.featureLevel() < LEVEL)
@@ -158,10 +157,9 @@ public final class LevelRequests implements SharedStateLevel {
         if (!here.isEmpty() || !there.isEmpty()) {
             String others = there + " of the other site";
             return "Nodes " + (there.isEmpty() ? here.toString() : here.isEmpty() ? others : here + " and " + others)
-                    + " run an earlier release, or have " + SETTING + " below " + LEVEL
-                    + ". Upgrade them, or remove the setting";
+                    + " have " + SETTING + " below " + LEVEL + ". Remove the setting";
         } else if (held) {
-            return "A blue-green switch with an earlier release, or HaNode.holdFeatureLevel, holds the level. Commit"
+            return "A blue-green switch with a lower level, or HaNode.holdFeatureLevel, holds the level. Commit"
                     + " the switch, or end the hold";
         }
         return "No leader has raised it in time (" + replica.situation() + "). It needs the configuration store for"
