@@ -172,8 +172,8 @@ public final class NettyTransport implements Transport, Expiring {
     /**
      * {@inheritDoc}
      *
-     * @throws IOException if it cannot listen there or choose an address to announce, or with TLS if this node's own
-     *     certificate has expired or belongs to another node; the message names the address or the certificate
+     * @throws IOException if it cannot listen there or choose an address to announce, if the JVM forbids TLS 1.3, or if
+     *     this node's own certificate has expired or belongs to another node; the message names the cause
      * @throws IllegalArgumentException if the node needs a {@linkplain Builder#secret secret}, and has none
      * @throws IllegalStateException if it was started or closed before
      */

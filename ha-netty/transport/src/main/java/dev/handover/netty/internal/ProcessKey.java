@@ -2,6 +2,7 @@ package dev.handover.netty.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -137,9 +138,9 @@ public final class ProcessKey {
      *
      * @param acceptsAnyKey whether the caller judges the other side's key after the handshake. Otherwise, the handshake
      *     fails unless {@link #trusts} holds
-     * @throws IllegalStateException if this JVM cannot speak the TLS of the nodes
+     * @throws IOException if this JVM cannot speak the TLS of the nodes
      */
-    public SSLContext context(boolean acceptsAnyKey) {
+    public SSLContext context(boolean acceptsAnyKey) throws IOException {
         try {
             SSLContext context = SSLContext.getInstance("TLSv1.3");
             Managers managers = new Managers(acceptsAnyKey);
@@ -165,13 +166,13 @@ public final class ProcessKey {
         return engine;
     }
 
-    private static IllegalStateException restricted(SSLException cause) {
+    private static IOException restricted(SSLException cause) {
         List<String> settings = System.getProperties().stringPropertyNames().stream()
                 .filter(name -> name.startsWith("jdk.tls."))
                 .sorted()
                 .map(name -> name + "=" + System.getProperty(name))
                 .toList();
-        return new IllegalStateException(
+        return new IOException(
                 "this JVM cannot speak the TLS 1.3 that nodes use with each other (" + cause.getMessage() + "). Allow"
                         + " a cipher suite such as TLS_AES_256_GCM_SHA384, and ecdsa_secp256r1_sha256. Check the"
                         + " security property jdk.tls.disabledAlgorithms, and the system properties " + settings,
