@@ -82,7 +82,22 @@ enum FenceDialect {
     }
 
     String insert() {
-        return "INSERT INTO " + TABLE + " (" + resourceColumn + ", epoch) VALUES (?, 0)";
+        return "INSERT INTO " + TABLE + " (" + resourceColumn + ", epoch) VALUES (?, ?)";
+    }
+
+    /** Returns a statement that locks a row, and leaves its value. */
+    String lock() {
+        return "UPDATE " + TABLE + " SET epoch = epoch WHERE " + resourceColumn + " = ?";
+    }
+
+    /** Returns the statement with which an operator gives a resource to another owner, whose epochs begin again. */
+    String transfer(String row, String ownerRow, long owner) {
+        return "UPDATE " + TABLE + " SET epoch = CASE WHEN epoch < 0 THEN " + owner + " ELSE 0 END WHERE "
+                + resourceColumn + " IN (" + literal(row) + ", " + literal(ownerRow) + ")";
+    }
+
+    private String literal(String text) {
+        return "'" + (this == MYSQL ? text.replace("\\", "\\\\") : text).replace("'", "''") + "'";
     }
 
     String update() {

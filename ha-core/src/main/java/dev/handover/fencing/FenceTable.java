@@ -3,6 +3,10 @@ package dev.handover.fencing;
 import dev.handover.FencedException;
 import dev.handover.internal.H2Tables;
 import dev.handover.internal.RefusedEpoch;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -12,8 +16,16 @@ import java.sql.Savepoint;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes the row of one resource in the table {@value FenceDialect#TABLE}, on connections of the caller. */
+/**
+ * Reads and writes the rows of one resource in the table {@value FenceDialect#TABLE}, on connections of the caller.
+ *
+ * <p>One row has the epoch. If the resource has an owner, a second row has a negative hash of the owner's name. It is
+ * no column, because an application may lack the right to alter the table.
+ */
 final class FenceTable {
+    static final int MAX_NAME_LENGTH = 200;
+    static final String OWNER_SUFFIX = " #owner";
+
     private static final String TABLE = FenceDialect.TABLE;
     private static final int PREPARE_TIMEOUT_SECONDS = 30;
 
@@ -21,6 +33,58 @@ final class FenceTable {
 
     FenceTable(String resource) {
         this.resource = resource;
+    }
+
+    /** Returns the name of the row with the epoch. */
+    String resource() {
+        return resource;
+    }
+
+    /**
+     * Returns the row whose name has this suffix. It follows this one in the index, so that MySQL's gap locks for
+     * different resources do not meet.
+     */
+    FenceTable beside(String suffix) {
+        boolean fits = resource.length() + suffix.length() <= MAX_NAME_LENGTH;
+        return new FenceTable((fits ? resource : Long.toHexString(hash(resource))) + suffix);
+    }
+
+    private static long hash(String text) {
+        try {
+            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)))
+                    .getLong();
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this JVM has no SHA-256", e);
+        }
+    }
+
+    /**
+     * Does the same as {@link #admit(Connection, long)} for an owner, which claims a resource that has none. A refusal
+     * changes neither row, even if the caller commits. So a cluster whose epoch is too low claims nothing.
+     */
+    void admit(Connection connection, long epoch, @Nullable String owner) throws SQLException {
+        if (owner == null) {
+            admit(connection, epoch);
+            return;
+        }
+        FenceDialect dialect = FenceDialect.of(connection);
+        try (PreparedStatement lock = connection.prepareStatement(dialect.lock())) { // protects the owner's row, too
+            lock.setString(1, resource);
+            lock.executeUpdate();
+        }
+        FenceTable claim = beside(OWNER_SUFFIX);
+        long id = hash(owner) | Long.MIN_VALUE;
+        Long present = claim.select(connection, dialect.selectLocked());
+        if (present != null && present != id) {
+            throw new FencedException("'" + resource + "' belongs to another cluster than '" + owner + "', and the"
+                    + " epochs of two clusters cannot be compared. Give each cluster its own database or resource. If '"
+                    + owner + "' replaces the other one, as after a rename, stop that one and run: "
+                    + dialect.transfer(resource, claim.resource, id));
+        }
+        admit(connection, epoch);
+        if (present == null) {
+            claim.insert(connection, dialect, id);
+        }
     }
 
     /**
@@ -33,7 +97,7 @@ final class FenceTable {
      *
      * @throws FencedException if the row has a higher epoch or does not exist
      */
-    void admit(Connection connection, long epoch) throws SQLException {
+    private void admit(Connection connection, long epoch) throws SQLException {
         if (epoch < 0) {
             throw new FencedException(EpochChecks.negative(epoch, resource));
         }
@@ -73,7 +137,7 @@ final class FenceTable {
     }
 
     /**
-     * Repeats the check of {@link #admit} in the same transaction. Fails if the database has aborted the transaction,
+     * Repeats the check of the epoch in the same transaction. Fails if the database has aborted the transaction,
      * and locks the row again if the application has ended the transaction.
      */
     void confirm(Connection connection, long epoch) throws SQLException {
@@ -145,7 +209,7 @@ final class FenceTable {
             highest = highest(connection);
         }
         if (highest == null) {
-            insert(connection, dialect);
+            insertFirstEpoch(connection, dialect);
         }
     }
 
@@ -174,11 +238,18 @@ final class FenceTable {
         }
     }
 
-    private void insert(Connection connection, FenceDialect dialect) throws SQLException {
+    private void insert(Connection connection, FenceDialect dialect, long value) throws SQLException {
         try (PreparedStatement insert = connection.prepareStatement(dialect.insert())) {
             insert.setQueryTimeout(PREPARE_TIMEOUT_SECONDS);
             insert.setString(1, resource);
+            insert.setLong(2, value);
             insert.executeUpdate();
+        }
+    }
+
+    private void insertFirstEpoch(Connection connection, FenceDialect dialect) throws SQLException {
+        try {
+            insert(connection, dialect, 0);
         } catch (SQLException e) {
             if (highest(connection) == null) { // otherwise another instance has just inserted it
                 throw new SQLException(

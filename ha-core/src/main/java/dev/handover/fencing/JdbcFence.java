@@ -5,13 +5,15 @@ import dev.handover.OutcomeUnknownException;
 import dev.handover.guard.Guard;
 import dev.handover.guard.ServiceStatus;
 import dev.handover.internal.RefusedEpoch;
+import dev.handover.internal.TestFences;
 import dev.handover.internal.Timers;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -27,20 +29,15 @@ import org.jspecify.annotations.Nullable;
  * isolation level. Any data source works, with auto-commit on or off, and connections are returned as they were.
  *
  * <p><b>The table.</b> If you create it yourself, the application needs only {@code SELECT}, {@code INSERT} and {@code
- * UPDATE}:
+ * UPDATE}. {@code docs/operations/database.md} links the statements for PostgreSQL, MySQL, MariaDB and H2. For others:
  *
  * <pre>{@code
- * -- PostgreSQL
- * CREATE TABLE handover_fence (resource VARCHAR(200) PRIMARY KEY, epoch BIGINT NOT NULL);
- * -- MariaDB, MySQL
- * CREATE TABLE handover_fence (resource VARCHAR(200) CHARACTER SET utf8mb4 COLLATE utf8mb4_bin PRIMARY KEY,
- *     epoch BIGINT NOT NULL) ENGINE=InnoDB;
  * -- Oracle: RESOURCE is a reserved word
  * CREATE TABLE handover_fence ("RESOURCE" VARCHAR2(200 CHAR) PRIMARY KEY, epoch NUMBER(19) NOT NULL);
  * -- SQL Server
  * CREATE TABLE handover_fence (resource NVARCHAR(200) COLLATE Latin1_General_100_BIN2 PRIMARY KEY,
  *     epoch BIGINT NOT NULL);
- * -- H2 and others
+ * -- SQLite and others
  * CREATE TABLE handover_fence (resource VARCHAR(200) NOT NULL PRIMARY KEY, epoch BIGINT NOT NULL);
  * }</pre>
  *
@@ -76,8 +73,6 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class JdbcFence implements FencingGuard {
-    private static final int MAX_NAME_LENGTH = 200;
-
     /**
      * How long a transaction tries to lock the row, before its work begins, if it is rolled back in favour of
      * concurrent transactions.
@@ -88,10 +83,12 @@ public final class JdbcFence implements FencingGuard {
 
     private final DataSource dataSource;
     private final String resource;
-    private final FenceTable table;
+    private final @Nullable String owner;
     private final @Nullable Guard guard;
     private final int maxRuns;
-    private final AtomicBoolean prepared;
+    /** The rows that are known to exist. */
+    private final Set<String> prepared;
+
     private final boolean critical;
     private final DatabaseProbe probe;
 
@@ -106,8 +103,9 @@ public final class JdbcFence implements FencingGuard {
                 Objects.requireNonNull(dataSource, "dataSource is null"),
                 checkedName(resource),
                 null,
+                null,
                 1,
-                new AtomicBoolean(),
+                ConcurrentHashMap.newKeySet(),
                 false,
                 new DatabaseProbe(dataSource, resource, System::nanoTime, Timers.SHARED));
     }
@@ -115,9 +113,10 @@ public final class JdbcFence implements FencingGuard {
     private JdbcFence(
             DataSource dataSource,
             String resource,
+            @Nullable String owner,
             @Nullable Guard guard,
             int maxRuns,
-            AtomicBoolean prepared,
+            Set<String> prepared,
             boolean critical,
             DatabaseProbe probe) {
         this.critical = critical;
@@ -127,18 +126,57 @@ public final class JdbcFence implements FencingGuard {
         this.guard = guard;
         this.maxRuns = maxRuns;
         this.prepared = prepared;
-        table = new FenceTable(resource);
+        this.owner = owner;
     }
 
     private static String checkedName(String resource) {
         Objects.requireNonNull(resource, "resource is null; name what the fence protects, such as \"billing\"");
         if (resource.isBlank()
-                || resource.length() > MAX_NAME_LENGTH
+                || resource.length() > FenceTable.MAX_NAME_LENGTH
                 || resource.chars().anyMatch(Character::isISOControl)) {
-            throw new IllegalArgumentException("resource '" + resource + "' has " + resource.length()
-                    + " characters; use 1 to " + MAX_NAME_LENGTH + ", not only blanks, and no control characters");
+            throw new IllegalArgumentException(
+                    "resource '" + resource + "' has " + resource.length() + " characters; use 1 to "
+                            + FenceTable.MAX_NAME_LENGTH + ", not only blanks, and no control characters");
+        }
+        if (resource.endsWith(FenceTable.OWNER_SUFFIX)) {
+            throw new IllegalArgumentException(
+                    "resource '" + resource + "' has a reserved ending; choose another name");
         }
         return resource;
+    }
+
+    /**
+     * Returns the same fence for the epochs of one cluster. The first cluster that commits a transaction owns the
+     * resource. Another one gets a {@link FencedException} with the remedy, and cannot raise the epoch. This takes two
+     * more statements in each transaction. A fence without an owner checks only the epoch.
+     *
+     * @param cluster its name, the same in all instances and sites
+     */
+    public JdbcFence ownedBy(String cluster) {
+        if (cluster.isBlank()) {
+            throw new IllegalArgumentException("the owner of '" + resource + "' is blank; pass the cluster's name");
+        }
+        return new JdbcFence(dataSource, resource, cluster, guard, maxRuns, prepared, critical, probe);
+    }
+
+    /** Returns the name that was passed to {@link #ownedBy}; null if there is none. */
+    public @Nullable String owner() {
+        return owner;
+    }
+
+    /** Returns the row of the resource. A test's private cluster has its own. */
+    private FenceTable table() {
+        FenceTable table = new FenceTable(resource);
+        TestFences test = TestFences.of(dataSource);
+        return test == null
+                ? table
+                : new FenceTable(
+                        test.row(dataSource, suffix -> table.beside(suffix).resource()));
+    }
+
+    private void lock(Connection connection, long epoch) throws SQLException {
+        table().admit(connection, epoch, TestFences.of(dataSource) == null ? owner : null);
+        probe.answered();
     }
 
     /**
@@ -150,7 +188,7 @@ public final class JdbcFence implements FencingGuard {
      * @return throws {@link dev.handover.guard.GuardRefusedException} when the guard refuses a call
      */
     public JdbcFence guardedBy(Guard newGuard) {
-        return new JdbcFence(dataSource, resource, newGuard, maxRuns, prepared, critical, probe);
+        return new JdbcFence(dataSource, resource, owner, newGuard, maxRuns, prepared, critical, probe);
     }
 
     /**
@@ -165,7 +203,7 @@ public final class JdbcFence implements FencingGuard {
         if (newMaxRuns < 1) {
             throw new IllegalArgumentException("maxRuns " + newMaxRuns + " would never run the work; use 1 or more");
         }
-        return new JdbcFence(dataSource, resource, guard, newMaxRuns, prepared, critical, probe);
+        return new JdbcFence(dataSource, resource, owner, guard, newMaxRuns, prepared, critical, probe);
     }
 
     /**
@@ -174,7 +212,7 @@ public final class JdbcFence implements FencingGuard {
      * docs/operations/prevention.md}).
      */
     public JdbcFence critical() {
-        return new JdbcFence(dataSource, resource, guard, maxRuns, prepared, true, probe);
+        return new JdbcFence(dataSource, resource, owner, guard, maxRuns, prepared, true, probe);
     }
 
     /** Returns whether this fence or its guard is {@linkplain #critical critical}. */
@@ -294,8 +332,7 @@ public final class JdbcFence implements FencingGuard {
         long start = System.nanoTime();
         for (int attempt = 1; ; attempt++) {
             try {
-                table.admit(borrowed.connection(), epoch);
-                probe.answered();
+                lock(borrowed.connection(), epoch);
                 return;
             } catch (Throwable e) {
                 borrowed.rollBack(e);
@@ -326,7 +363,7 @@ public final class JdbcFence implements FencingGuard {
                     + "' has switched auto-commit on, so its statements were committed one by one; leave it off");
         }
         try {
-            table.confirm(connection, epoch);
+            table().confirm(connection, epoch);
         } catch (SQLException e) {
             throw "25P02".equals(e.getSQLState()) ? rolledBack(epoch, e) : e; // in_failed_sql_transaction
         }
@@ -394,17 +431,17 @@ public final class JdbcFence implements FencingGuard {
             throw new IllegalStateException("the connection is in auto-commit mode, so the fence of '" + resource
                     + "' would be open again before the next statement; call setAutoCommit(false) first, and commit");
         }
-        if (!prepared.get()) {
-            prepareBeside(connection);
+        FenceTable table = table();
+        if (!prepared.contains(table.resource())) {
+            prepareBeside(connection, table);
+            prepared.add(table.resource());
         }
-        table.admit(connection, epoch);
-        probe.answered();
+        lock(connection, epoch);
     }
 
     /** Creates the table and the row if they are missing, without an effect on the caller's transaction. */
-    private void prepareBeside(Connection callers) throws SQLException {
+    private void prepareBeside(Connection callers, FenceTable table) throws SQLException {
         if (!FenceDialect.of(callers).missesNewRows(callers) && table.isSeenBy(callers)) {
-            prepared.set(true);
             return;
         }
         BorrowedConnection own;
@@ -422,7 +459,6 @@ public final class JdbcFence implements FencingGuard {
         try (own) {
             table.create(own.connection());
         }
-        prepared.set(true);
     }
 
     /**
@@ -454,13 +490,14 @@ public final class JdbcFence implements FencingGuard {
     }
 
     private void createIfMissing() throws SQLException {
-        if (prepared.get()) {
+        FenceTable table = table();
+        if (prepared.contains(table.resource())) {
             return;
         }
         try (BorrowedConnection own = BorrowedConnection.of(dataSource, true)) {
             table.create(own.connection());
         }
-        prepared.set(true);
+        prepared.add(table.resource());
     }
 
     /** Returns the data source of the table. Only transactions on connections of this data source can be protected. */
@@ -496,7 +533,7 @@ public final class JdbcFence implements FencingGuard {
     private long readHighest() throws SQLException {
         createIfMissing();
         try (BorrowedConnection own = BorrowedConnection.of(dataSource, true)) {
-            Long found = table.highest(own.connection());
+            Long found = table().highest(own.connection());
             if (found == null) {
                 throw new IllegalStateException("the row of '" + resource + "' in table " + FenceDialect.TABLE
                         + " has been deleted; put it back with the highest epoch that was used");

@@ -46,7 +46,7 @@ class FenceDialectTest {
     void shouldSpeakTheLanguageOf(String product, String mode) throws Exception {
         JdbcDataSource h2 = new JdbcDataSource();
         h2.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;MODE=" + mode);
-        JdbcFence fence = new JdbcFence(proxy(DataSource.class, h2, product), "billing");
+        JdbcFence fence = new JdbcFence(proxy(DataSource.class, h2, product), "billing").ownedBy("shop");
         assertThat(fence.<String>inTransaction(3, connection -> "billed")).isEqualTo("billed");
         assertThatThrownBy(() -> fence.inTransaction(2, connection -> "late")).isInstanceOf(FencedException.class);
         assertThat(fence.highest()).isEqualTo(3);
@@ -58,6 +58,8 @@ class FenceDialectTest {
             FenceDialect.ORACLE.createTable(),
             FenceDialect.ORACLE.insert(),
             FenceDialect.ORACLE.update(),
+            FenceDialect.ORACLE.lock(),
+            FenceDialect.ORACLE.transfer("a", "b", -1),
             FenceDialect.ORACLE.selectLocked()
         }) {
             assertThat(sql.replace("\"RESOURCE\"", "")).doesNotContainIgnoringCase("resource");
@@ -72,5 +74,7 @@ class FenceDialectTest {
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("use 1 to 200");
         }
+        assertThatThrownBy(() -> new JdbcFence(unused, "billing #owner")).hasMessageContaining("reserved");
+        assertThatThrownBy(() -> new JdbcFence(unused, "billing").ownedBy(" ")).hasMessageContaining("cluster's name");
     }
 }

@@ -128,11 +128,10 @@ abstract class JdbcFenceFailuresContract extends JdbcFenceContract {
     void shouldRunTheTransactionsOfOneLeaderOneAfterTheOther(int isolation) throws Exception {
         execute("CREATE TABLE ticket (number INT)");
         JdbcFence pooled = new JdbcFence(pool(4, false, isolation), "tickets");
+        AtomicInteger calls = new AtomicInteger();
         AtomicInteger runs = new AtomicInteger();
-        inParallel(
-                4,
-                40,
-                () -> pooled.inTransaction(7, connection -> {
+        inParallel(4, 40, () -> (calls.incrementAndGet() % 2 == 0 ? pooled : pooled.ownedBy("shop"))
+                .inTransaction(7, connection -> {
                     runs.incrementAndGet();
                     int next = number(connection, "SELECT COUNT(*) FROM ticket") + 1;
                     try (PreparedStatement insert = connection.prepareStatement("INSERT INTO ticket VALUES (?)")) {
@@ -393,6 +392,89 @@ abstract class JdbcFenceFailuresContract extends JdbcFenceContract {
         assertThatThrownBy(() -> fence.inTransaction(5, connection -> 1)).isInstanceOf(FencedException.class);
         assertThat(fence.<Integer>inTransaction(6, connection -> 1)).isEqualTo(1);
         assertThat(fence.highest()).isEqualTo(6);
+    }
+
+    @Test
+    void shouldRefuseAnotherClusterUntilItsRemedyIsRun() throws Exception {
+        for (String resource : List.of("billing", "Anna's \\ bills", "ö".repeat(200))) {
+            new JdbcFence(dataSource, resource).admit(5); // without an owner, as the last release does
+            JdbcFence plain = new JdbcFence(forUserWithoutDdl(dataSource), resource);
+            JdbcFence shop = plain.ownedBy("shop");
+            JdbcFence laptop = plain.ownedBy("laptop");
+            assertThatThrownBy(() -> laptop.admit(1)).hasMessageContaining("seen 5"); // and claims nothing
+
+            shop.admit(6);
+            plain.admit(7);
+            assertThatThrownBy(() -> shop.admit(6)).hasMessageContaining("seen 7");
+            shop.admit(1_000_000_001); // the second site
+            assertThatThrownBy(() -> plain.admit(7)).hasMessageContaining("seen 1000000001");
+            Throwable refusal = catchThrowable(() -> laptop.admit(2_000_000_000));
+            assertThat(refusal)
+                    .isInstanceOf(FencedException.class)
+                    .hasMessageContaining("another cluster than 'laptop'");
+            assertThat(plain.highest()).isEqualTo(1_000_000_001);
+
+            execute(refusal.getMessage().substring(refusal.getMessage().indexOf("UPDATE")));
+            assertThatThrownBy(() -> shop.admit(1_000_000_001)).hasMessageContaining("another cluster than 'shop'");
+            laptop.admit(2);
+            assertThatThrownBy(() -> laptop.admit(1)).hasMessageContaining("seen 2");
+        }
+    }
+
+    @Test
+    void shouldChangeNothingForAnotherClusterThatCommitsAfterItsRefusal() throws Exception {
+        fence.prepare();
+        DataSource pool = pool(1, false, Connection.TRANSACTION_READ_COMMITTED); // a claim needs no second connection
+        try (Connection connection = pool.getConnection()) {
+            new JdbcFence(pool, "billing").ownedBy("shop").check(connection, 3);
+            connection.commit();
+            assertThatThrownBy(() -> fence.ownedBy("laptop").check(connection, 9))
+                    .isInstanceOf(FencedException.class);
+            connection.commit();
+        }
+        assertThat(fence.highest()).isEqualTo(3);
+    }
+
+    @Test
+    void shouldClaimAgainAfterARestoreOfAnEarlierBackup() throws Exception {
+        JdbcFence shop = fence.ownedBy("shop");
+        shop.admit(8);
+        execute("DELETE FROM handover_fence WHERE epoch < 0");
+        execute("UPDATE handover_fence SET epoch = 2");
+
+        shop.admit(9);
+
+        assertThatThrownBy(() -> shop.admit(8)).hasMessageContaining("seen 9");
+        assertThatThrownBy(() -> fence.ownedBy("laptop").admit(10)).hasMessageContaining("another cluster");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Connection.TRANSACTION_READ_COMMITTED, Connection.TRANSACTION_REPEATABLE_READ})
+    void shouldGiveEachResourceToOneOfTheClustersThatClaimItAtOnce(int isolation) throws Exception {
+        DataSource pool = pool(6, false, isolation);
+        CyclicBarrier start = new CyclicBarrier(6);
+        ExecutorService threads = Executors.newFixedThreadPool(6);
+        try {
+            List<Future<Boolean>> claims = new ArrayList<>();
+            for (int i = 0; i < 30; i++) {
+                JdbcFence claiming = new JdbcFence(pool, "rows-" + i / 3).ownedBy("cluster-" + i % 3);
+                claims.add(threads.submit(() -> {
+                    start.await(30, TimeUnit.SECONDS);
+                    try {
+                        return claiming.inTransaction(1, connection -> true);
+                    } catch (FencedException refused) {
+                        return false;
+                    }
+                }));
+            }
+            int owners = 0;
+            for (Future<Boolean> claim : claims) {
+                owners += claim.get(30, TimeUnit.SECONDS) ? 1 : 0;
+            }
+            assertThat(owners).isEqualTo(10);
+        } finally {
+            threads.shutdownNow();
+        }
     }
 
     @Test

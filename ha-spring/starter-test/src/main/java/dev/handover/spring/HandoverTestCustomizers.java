@@ -3,6 +3,7 @@ package dev.handover.spring;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.replication.transport.Transport;
 import dev.handover.spring.internal.lifecycle.SharedGroup;
+import dev.handover.spring.internal.lifecycle.TestDataSources;
 import dev.handover.spring.internal.properties.StoreSetting;
 import dev.handover.spring.internal.properties.VoterSetting;
 import java.util.HashMap;
@@ -73,9 +74,9 @@ final class HandoverTestCustomizers implements ContextCustomizerFactory {
                 properties.put("handover.temporary-directory", NOT_SET);
             }
             context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("handover-test", properties));
-            beans.registerBean("handoverCluster", HandoverCluster.class, () -> cluster);
+            beans.registerBean(TestDataSources.CLUSTER_BEAN, HandoverCluster.class, () -> cluster);
             beans.getBeanFactory().addBeanPostProcessor(new Sharing(cluster));
-            BeanDefinitionCustomizer afterCluster = definition -> definition.setDependsOn("handoverCluster");
+            BeanDefinitionCustomizer afterCluster = definition -> definition.setDependsOn(TestDataSources.CLUSTER_BEAN);
             if (voters == null) {
                 beans.registerBean(
                         "handoverTestStore",

@@ -20,7 +20,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <ul>
  * <li>A {@link dev.handover.fencing.JdbcFence} needs a transaction of its own data source around the method
  * ({@code @Transactional} on the method or a caller). The fence updates its row in that transaction before the method
- * runs, and a refusal rolls the transaction back.
+ * runs, and a refusal rolls the transaction back. Unless the fence names an
+ * {@linkplain dev.handover.fencing.JdbcFence#ownedBy owner}, that is the cluster of the application's node.
  * <li>An {@link dev.handover.fencing.InMemoryFence} never lets calls of different epochs overlap.
  * <li>Any other guard is only asked before the method runs.
  * </ul>

@@ -8,6 +8,8 @@ import dev.handover.spring.internal.consumers.RegistryAdvice;
 import dev.handover.spring.internal.fields.SpringField;
 import dev.handover.spring.internal.lifecycle.InstanceColour;
 import dev.handover.spring.internal.lifecycle.NodeElections;
+import dev.handover.spring.internal.lifecycle.TestContextMark;
+import dev.handover.spring.internal.lifecycle.TestDataSources;
 import dev.handover.spring.internal.methods.AnnotationAdvice;
 import dev.handover.spring.internal.methods.FencedInterceptor;
 import dev.handover.spring.internal.methods.InterruptedTransactions;
@@ -89,6 +91,12 @@ public final class HandoverMethodsAutoConfiguration {
                 Fenced.class,
                 new FencedInterceptor(beans, UnprotectedMethods.areAllowed(environment)),
                 Ordered.LOWEST_PRECEDENCE);
+    }
+
+    @Bean
+    @ConditionalOnBean(name = TestContextMark.BEAN)
+    static TestDataSources handoverTestDataSources(ListableBeanFactory beans) {
+        return new TestDataSources(beans);
     }
 
     /** Keeps the bean, because a closing context provides none. Takes no lock, because the context has its own. */

@@ -37,7 +37,7 @@ class TransactionalFenceTest {
     private void check(long epoch) {
         try {
             Method method = TransactionalFenceTest.class.getDeclaredMethod("check", long.class);
-            TransactionalFence.check(fence, epoch, method);
+            TransactionalFence.check(fence, "shop", epoch, method);
         } catch (SQLException | NoSuchMethodException e) {
             throw new AssertionError(e);
         }

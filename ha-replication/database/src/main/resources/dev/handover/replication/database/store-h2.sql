@@ -20,3 +20,9 @@ CREATE TABLE IF NOT EXISTS handover_archive (
     content VARBINARY NOT NULL,
     PRIMARY KEY (cluster_name, name)
 );
+
+-- The epochs of JdbcFence, in the database that it protects. Its user needs SELECT, INSERT and UPDATE.
+CREATE TABLE IF NOT EXISTS handover_fence (
+    resource VARCHAR(200) NOT NULL PRIMARY KEY,
+    epoch BIGINT NOT NULL
+);

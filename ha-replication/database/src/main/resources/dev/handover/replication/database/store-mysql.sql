@@ -20,3 +20,9 @@ CREATE TABLE IF NOT EXISTS handover_archive (
     content MEDIUMBLOB NOT NULL,
     PRIMARY KEY (cluster_name, name)
 ) ENGINE=InnoDB;
+
+-- The epochs of JdbcFence, in the database that it protects. Its user needs SELECT, INSERT and UPDATE.
+CREATE TABLE IF NOT EXISTS handover_fence (
+    resource VARCHAR(200) CHARACTER SET utf8mb4 COLLATE utf8mb4_bin PRIMARY KEY,
+    epoch BIGINT NOT NULL
+) ENGINE=InnoDB;

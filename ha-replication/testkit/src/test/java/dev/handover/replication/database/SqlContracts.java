@@ -6,6 +6,7 @@ import dev.handover.Await;
 import dev.handover.archive.internal.database.JdbcArchiveTable;
 import dev.handover.coordination.RecordOutcome;
 import dev.handover.coordination.RecordStore;
+import dev.handover.fencing.JdbcFence;
 import dev.handover.replication.database.internal.Dialect;
 import dev.handover.replication.database.internal.JdbcSource;
 import dev.handover.replication.database.internal.JdbcStoreTable;
@@ -18,6 +19,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -190,12 +192,18 @@ abstract class SqlContracts extends StoreContracts {
         }
         assertThat(script)
                 .contains(JdbcStoreTable.createTable(dialect(), "handover_store") + ";\n")
-                .endsWith(JdbcArchiveTable.createTable(dialect(), "handover_archive") + ";\n");
+                .contains(JdbcArchiveTable.createTable(dialect(), "handover_archive") + ";\n");
 
-        TestServer.execute(database(), script.split(";\n"));
+        try (Connection open = database().getConnection(); // H2 in memory ends with its last connection
+                Statement statement = open.createStatement()) {
+            TestServer.execute(database(), script.split(";\n"));
+            statement.execute("INSERT INTO handover_fence (resource, epoch) VALUES ('billing', 7)");
 
-        assertThat(Await.get(open("shop").records().compareAndSet("note", -1, new byte[1])))
-                .isEqualTo(new RecordOutcome.Applied(0));
+            new JdbcFence(database(), "billing").ownedBy("shop").admit(8);
+            assertThat(new JdbcFence(database(), "billing").highest()).isEqualTo(8);
+            assertThat(Await.get(open("shop").records().compareAndSet("note", -1, new byte[1])))
+                    .isEqualTo(new RecordOutcome.Applied(0));
+        }
     }
 
     @Test

@@ -79,6 +79,11 @@ public final class EmbeddedSettings implements DisposableBean {
         return false;
     }
 
+    /** Returns whether this is a test's context that needs no other process. */
+    boolean isOfTest() {
+        return ofTest;
+    }
+
     /** Returns whether the node keeps the configuration in the application's database. */
     public boolean usesDatabase() {
         return properties.hasDatabase() && !ofTest;

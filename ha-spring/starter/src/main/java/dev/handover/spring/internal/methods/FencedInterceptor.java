@@ -5,6 +5,7 @@ import dev.handover.fencing.FencingGuard;
 import dev.handover.fencing.InMemoryFence;
 import dev.handover.fencing.JdbcFence;
 import dev.handover.leadership.Leadership;
+import dev.handover.replication.HaNode;
 import dev.handover.spring.Fenced;
 import java.lang.reflect.Method;
 import java.util.Map;
@@ -22,6 +23,8 @@ public final class FencedInterceptor implements MethodInterceptor {
     private final ListableBeanFactory beans;
     private final boolean unprotectedAllowed;
     private final Map<Map.Entry<JdbcFence, Integer>, JdbcFence> ofPartitions = new ConcurrentHashMap<>();
+    /** Empty without a node. */
+    private volatile @Nullable String cluster;
 
     /** Creates the interceptor with the result of {@link UnprotectedMethods#areAllowed}. */
     public FencedInterceptor(ListableBeanFactory beans, boolean unprotectedAllowed) {
@@ -76,11 +79,28 @@ public final class FencedInterceptor implements MethodInterceptor {
             return inMemory(fence, epoch, invocation, method);
         }
         if (guard instanceof JdbcFence fence) {
-            TransactionalFence.check(partition == null ? fence : ofPartition(fence, partition), epoch, method);
+            JdbcFence own = partition == null ? fence : ofPartition(fence, partition);
+            TransactionalFence.check(own, fence.owner() != null ? fence.owner() : cluster(call), epoch, method);
         } else {
             guard.admit(epoch);
         }
         return invocation.proceed();
+    }
+
+    /** Returns the name of the cluster from which the epoch comes; null without a node, or for another election. */
+    private @Nullable String cluster(@Nullable LeaderCall call) {
+        if (call != null && !call.isOfNode()) {
+            return null;
+        }
+        String known = cluster;
+        if (known == null) { // kept, because a closing context provides no bean
+            HaNode node = beans.getBeanProvider(HaNode.class).getIfUnique();
+            known = node == null || node.id() == null // a mock has no id
+                    ? ""
+                    : node.internals().operations().cluster();
+            cluster = known;
+        }
+        return known.isEmpty() ? null : known;
     }
 
     private JdbcFence ofPartition(JdbcFence fence, int partition) {

@@ -11,6 +11,7 @@ import dev.handover.jobs.internal.RunResult;
 import dev.handover.jobs.internal.Tick;
 import dev.handover.leadership.Leadership;
 import dev.handover.logging.internal.Loggers;
+import dev.handover.replication.GroupLeadership;
 import dev.handover.spring.LeaderOnly;
 import dev.handover.spring.internal.lifecycle.InstanceColour;
 import java.lang.reflect.Method;
@@ -87,6 +88,11 @@ final class LeaderCall {
     @Nullable
     Integer partition() {
         return target.rule().perPartition() ? PartitionMethods.number(leadership.name()) : null;
+    }
+
+    /** Returns whether the leadership is that of a group, whose epochs belong to the node's cluster. */
+    boolean isOfNode() {
+        return leadership.source() instanceof GroupLeadership;
     }
 
     Method method() {

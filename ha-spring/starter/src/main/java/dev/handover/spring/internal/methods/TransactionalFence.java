@@ -5,6 +5,7 @@ import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.DataSourceUtils;
@@ -17,12 +18,13 @@ public final class TransactionalFence {
     private TransactionalFence() {}
 
     /**
-     * Checks the epoch now, and once more before the commit.
+     * Checks the owner and the epoch now, and the epoch once more before the commit.
      *
+     * @param owner null if the cluster is not known
      * @throws DataAccessException if the database fails. It is unchecked, because Spring commits a transaction that
      *     ends with a checked exception
      */
-    public static void check(JdbcFence fence, long epoch, Method method) throws SQLException {
+    public static void check(JdbcFence fence, @Nullable String owner, long epoch, Method method) throws SQLException {
         DataSource source = fence.dataSource();
         if (!TransactionSynchronizationManager.isActualTransactionActive()
                 || !TransactionSynchronizationManager.hasResource(source)) {
@@ -30,7 +32,7 @@ public final class TransactionalFence {
                     + " is @Fenced in a database, and there is no transaction of its data source: annotate it with @Transactional, since"
                     + " a fence holds only inside the transaction that it protects");
         }
-        check(fence, epoch);
+        check(owner == null ? fence : fence.ownedBy(owner), epoch);
         CheckBeforeCommit again = new CheckBeforeCommit(fence, epoch);
         if (TransactionSynchronizationManager.isSynchronizationActive()
                 && !TransactionSynchronizationManager.getSynchronizations().contains(again)) {
