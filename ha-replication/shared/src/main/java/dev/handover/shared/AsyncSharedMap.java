@@ -195,6 +195,7 @@ public final class AsyncSharedMap<K, V> {
     }
 
     private <T extends @Nullable Object> Operation<byte[], T> write(Request request, Function<byte[], T> result) {
+        map.changed(true); // the outcome arrives on another thread
         return new Operation<>(
                 request instanceof Request.Set set ? key(set.key()) : null,
                 calls.awaitsLevel(request) ? Kind.UPDATE : Kind.WRITE,
@@ -241,6 +242,7 @@ public final class AsyncSharedMap<K, V> {
     private <R, T extends @Nullable Object> Operation<@Nullable R, T> update(
             String text, Updater<R> function, Function<@Nullable R, T> result) {
         Key key = key(text);
+        map.changed(true);
         return new Operation<>(
                 key,
                 Kind.UPDATE,

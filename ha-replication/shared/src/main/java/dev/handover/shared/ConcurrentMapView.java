@@ -27,11 +27,9 @@ final class ConcurrentMapView<K, V> extends AbstractMap<K, V> implements Concurr
 
     private final SharedMap<K, V> map;
     private final MapCodec<K, V> codec;
-    private final Updates updates;
 
-    ConcurrentMapView(SharedMap<K, V> map, Updates updates) {
+    ConcurrentMapView(SharedMap<K, V> map) {
         this.map = map;
-        this.updates = updates;
         codec = map.codec();
     }
 
@@ -81,7 +79,7 @@ final class ConcurrentMapView<K, V> extends AbstractMap<K, V> implements Concurr
     public @Nullable V put(K key, V value) {
         String text = codec.text(key);
         byte[] bytes = codec.encode(text, value);
-        return update(text, present -> new Update<>(bytes, Batch.ENDLESS, codec.decodeOrNull(text, present)));
+        return map.update(text, present -> new Update<>(bytes, Batch.ENDLESS, codec.decodeOrNull(text, present)));
     }
 
     @Override
@@ -99,7 +97,7 @@ final class ConcurrentMapView<K, V> extends AbstractMap<K, V> implements Concurr
         String text = codec.textOfQuery(key);
         return text == null
                 ? null
-                : update(text, present -> new Update<>(null, Batch.KEPT, codec.decodeOrNull(text, present)));
+                : map.update(text, present -> new Update<>(null, Batch.KEPT, codec.decodeOrNull(text, present)));
     }
 
     @Override
@@ -108,7 +106,7 @@ final class ConcurrentMapView<K, V> extends AbstractMap<K, V> implements Concurr
         if (text == null || value == null) {
             return false;
         }
-        Boolean removed = update(
+        Boolean removed = map.update(
                 text,
                 present -> present != null && codec.matchesQuery(text, value, present)
                         ? new Update<>(null, Batch.KEPT, true)
@@ -125,7 +123,7 @@ final class ConcurrentMapView<K, V> extends AbstractMap<K, V> implements Concurr
     public @Nullable V replace(K key, V value) {
         String text = codec.text(key);
         byte[] bytes = codec.encode(text, value);
-        return update(
+        return map.update(
                 text,
                 present -> new Update<>(present == null ? null : bytes, Batch.KEPT, codec.decodeOrNull(text, present)));
     }
@@ -161,10 +159,6 @@ final class ConcurrentMapView<K, V> extends AbstractMap<K, V> implements Concurr
         Objects.requireNonNull(value, "value");
         Objects.requireNonNull(function, "function");
         return map.compute(key, present -> present == null ? value : function.apply(present, value));
-    }
-
-    private <R> @Nullable R update(String key, Updates.Updater<R> updater) {
-        return updates.update(codec.name(), key, updater);
     }
 
     // ---- views

@@ -1,5 +1,7 @@
 package dev.handover.shared;
 
+import dev.handover.shared.internal.adapters.DatabaseTransactions;
+
 /**
  * A number that all instances share, for example to number invoices. It begins with 0. Methods block until the change
  * is replicated, as for a {@link SharedMap}, and throw a {@link dev.handover.HandoverException} if that fails. Any
@@ -29,7 +31,7 @@ public final class SharedCounter {
      */
     public long add(long delta) {
         quota.checkCounter(name, delta);
-        return Answers.number(calls.submit(new Request.Add(name, delta)));
+        return change(new Request.Add(name, delta));
     }
 
     /** Returns the number, with everything that was added before this call on any instance. */
@@ -40,7 +42,13 @@ public final class SharedCounter {
     /** Sets the number, and returns the one before. */
     public long set(long value) {
         quota.checkCounter(name, value);
-        return Answers.number(calls.submit(new Request.Reset(name, value)));
+        return change(new Request.Reset(name, value));
+    }
+
+    private long change(Request request) {
+        long number = Answers.number(calls.submit(request));
+        DatabaseTransactions.changed(name);
+        return number;
     }
 
     /** Frees the counter's memory, and returns its number. It begins with 0 again, as after {@code set(0)}. */

@@ -1,5 +1,6 @@
 package dev.handover.shared;
 
+import dev.handover.shared.internal.adapters.DatabaseTransactions;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +84,9 @@ public final class SharedLock implements AutoCloseable {
         synchronized (hold) {
             if (release == null) {
                 release = manager.release(hold, awaited);
+                if (awaitsRelease && DatabaseTransactions.FOUND != null) { // other locks only order calls of compute
+                    DatabaseTransactions.FOUND.onRelease();
+                }
             }
             sent = release;
         }

@@ -6,6 +6,7 @@ import dev.handover.replication.typed.Codec.Revision;
 import dev.handover.shared.Request.Condition;
 import dev.handover.shared.SharedContent.Entry;
 import dev.handover.shared.Updates.Update;
+import dev.handover.shared.internal.adapters.DatabaseTransactions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,7 +108,7 @@ public final class SharedMap<K, V> {
 
     /** Sets the value, which then has no time to live. */
     public void put(K key, V value) {
-        calls.submit(setting(key, Condition.NONE, value, Batch.ENDLESS));
+        write(setting(key, Condition.NONE, value, Batch.ENDLESS));
     }
 
     /**
@@ -120,7 +121,7 @@ public final class SharedMap<K, V> {
      *     behind. This happens after a restart of all instances, and when a restarted one becomes the leader at once
      */
     public void put(K key, V value, Duration timeToLive) {
-        calls.submit(setting(key, Condition.NONE, value, codec.millis(timeToLive)));
+        write(setting(key, Condition.NONE, value, codec.millis(timeToLive)));
     }
 
     /**
@@ -139,7 +140,7 @@ public final class SharedMap<K, V> {
 
     private void putAll(Map<? extends K, ? extends V> entries, long liveMillis) {
         if (!entries.isEmpty()) {
-            calls.submit(settingAll(entries, liveMillis));
+            write(settingAll(entries, liveMillis));
         }
     }
 
@@ -159,17 +160,17 @@ public final class SharedMap<K, V> {
     private @Nullable V putIfAbsent(K key, V value, long liveMillis) {
         Request.Set request = setting(key, Condition.ABSENT, value, liveMillis);
         byte[] answer = calls.submit(request);
-        return answer[0] == Answers.STORED ? null : codec.decodeOrNull(request.key(), Answers.present(answer));
+        return changed(answer[0] == Answers.STORED) ? null : codec.decodeOrNull(request.key(), Answers.present(answer));
     }
 
     /** Removes the value, and returns whether there was one. */
     public boolean remove(K key) {
-        return Answers.number(calls.submit(removing(key))) != 0;
+        return changed(Answers.number(calls.submit(removing(key))) != 0);
     }
 
     /** Removes all entries in one command, whose cost does not depend on their number. */
     public void clear() {
-        calls.submit(clearing());
+        write(clearing());
     }
 
     /**
@@ -189,7 +190,7 @@ public final class SharedMap<K, V> {
 
     private boolean replace(K key, V expected, V value, long liveMillis) {
         String text = codec.text(key);
-        return Boolean.TRUE.equals(updates.update(name, text, replacing(text, expected, value, liveMillis)));
+        return changed(Boolean.TRUE.equals(updates.update(name, text, replacing(text, expected, value, liveMillis))));
     }
 
     /**
@@ -208,7 +209,7 @@ public final class SharedMap<K, V> {
      */
     public @Nullable V compute(K key, UnaryOperator<@Nullable V> change) {
         String text = codec.text(key);
-        return updates.update(name, text, computing(text, change, Batch.KEPT));
+        return update(text, computing(text, change, Batch.KEPT));
     }
 
     /**
@@ -217,7 +218,7 @@ public final class SharedMap<K, V> {
      */
     public @Nullable V compute(K key, UnaryOperator<@Nullable V> change, Duration timeToLive) {
         String text = codec.text(key);
-        return updates.update(name, text, computing(text, change, codec.millis(timeToLive)));
+        return update(text, computing(text, change, codec.millis(timeToLive)));
     }
 
     /** Returns all entries as they are now, with everything that was written before this call on any instance. */
@@ -267,7 +268,7 @@ public final class SharedMap<K, V> {
      * <p>{@code put}, {@code putAll} and {@code setValue} end an entry's time to live. All other changes keep it.
      */
     public ConcurrentMap<K, V> asMap() {
-        return new ConcurrentMapView<>(this, updates);
+        return new ConcurrentMapView<>(this);
     }
 
     /**
@@ -287,6 +288,25 @@ public final class SharedMap<K, V> {
                     return codec.decode(key, entry.value());
                 },
                 (key, before, after) -> listener.accept(new Change<>(codec.key(key), before, after)));
+    }
+
+    private void write(Request request) {
+        calls.submit(request);
+        changed(true);
+    }
+
+    <R> @Nullable R update(String key, Updates.Updater<R> updater) {
+        R result = updates.update(name, key, updater);
+        changed(true);
+        return result;
+    }
+
+    /** Reports a change to the caller's database transaction, and returns the argument. */
+    boolean changed(boolean isChanged) {
+        if (isChanged) {
+            DatabaseTransactions.changed(name);
+        }
+        return isChanged;
     }
 
     // ---- requests and local reads, none of which waits

@@ -9,6 +9,7 @@ import dev.handover.replication.StateMachine;
 import dev.handover.replication.internal.OwnCopy;
 import dev.handover.replication.internal.RestoreCleanup;
 import dev.handover.replication.typed.Codec;
+import dev.handover.shared.internal.adapters.DatabaseTransactions;
 import dev.handover.shared.internal.adapters.SharedAccess;
 import dev.handover.shared.internal.locks.ThreadLocks;
 import java.time.Duration;
@@ -38,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Methods block, and throw a {@link HandoverException} if they fail. While the leader is replaced, they wait; after
  * the node's command time-out they fail. Any thread may call them, except the node's own threads (in a state machine or
  * a listener of the node).
+ *
+ * <p>Changes are no part of a database transaction, and only {@link #lockForTransaction} holds a lock until its end.
  */
 public final class SharedState {
     private static final String GROUP = "shared";
@@ -391,6 +394,30 @@ public final class SharedState {
             throw locks.notAcquired(name, timeout);
         }
         return lock;
+    }
+
+    /**
+     * Gets the {@linkplain #lock lock with this name}, and holds it until this thread's Spring transaction has
+     * committed or rolled back. The next holder therefore reads what this one has written. Call it before the
+     * transaction's first query, which may fix its snapshot. The same transaction can call it again.
+     *
+     * <p>If the lock is no longer {@linkplain SharedLock#isValid valid} just before the commit, the transaction rolls
+     * back with a {@link java.util.ConcurrentModificationException}.
+     *
+     * @return the {@linkplain SharedLock#token fencing token}
+     * @throws IllegalStateException if the thread has no transaction; reactive ones do not count
+     * @throws HandoverException as {@link #lock} does
+     */
+    public long lockForTransaction(String name, Duration timeout) {
+        DatabaseTransactions transactions = DatabaseTransactions.FOUND;
+        SharedLock lock =
+                transactions == null ? null : transactions.hold(List.of(this, name), () -> lock(name, timeout));
+        if (lock == null) {
+            throw new IllegalStateException(
+                    "lock '" + name + "' cannot be held for a transaction, because this thread"
+                            + " has none. Call it in a @Transactional method, with Handover's Spring Boot starter, or use withLock");
+        }
+        return lock.token();
     }
 
     /**

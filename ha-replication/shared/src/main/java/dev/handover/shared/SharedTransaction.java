@@ -9,6 +9,7 @@ import dev.handover.shared.AsyncCalls.Progress;
 import dev.handover.shared.Batch.Check;
 import dev.handover.shared.Request.Key;
 import dev.handover.shared.SharedContent.Entry;
+import dev.handover.shared.internal.adapters.DatabaseTransactions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -218,6 +219,9 @@ public final class SharedTransaction {
             }
             byte[] answer = calls.submit(request, nanosUntil(deadlineNanos));
             if (isFinal(answer)) {
+                if (answer[0] == Answers.STORED) {
+                    reportChanges();
+                }
                 return answer[0] == Answers.STORED;
             }
             request = null;
@@ -232,12 +236,18 @@ public final class SharedTransaction {
     public CompletableFuture<Boolean> commitAsync() {
         return calls.async().call(() -> {
             end();
+            reportChanges(); // the outcome arrives on another thread
             long bytes = writes.values().stream().mapToLong(AsyncCalls::bytes).sum();
             return isReadOnly()
                     ? new Operation<>(
                             null, Kind.READ, 0, progress -> requestLater().thenApply(Objects::nonNull), held -> held)
                     : new Operation<Boolean, Boolean>(null, Kind.UPDATE, bytes, this::commitLater, held -> held);
         });
+    }
+
+    private void reportChanges() {
+        writes.keySet().forEach(key -> DatabaseTransactions.changed(key.map()));
+        additions.forEach(addition -> DatabaseTransactions.changed(addition.counter()));
     }
 
     private CompletableFuture<Boolean> commitLater(Progress progress) {
