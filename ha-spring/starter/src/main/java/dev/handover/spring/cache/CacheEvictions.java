@@ -2,12 +2,14 @@ package dev.handover.spring.cache;
 
 import dev.handover.Configuration;
 import dev.handover.HandoverException;
+import dev.handover.OutcomeUnknownException;
 import dev.handover.internal.Environment;
 import dev.handover.replication.typed.Codec;
 import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
 import dev.handover.shared.SharedTransaction;
 import dev.handover.shared.internal.adapters.SharedAccess;
+import dev.handover.spring.internal.cachecalls.EventLoops;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The evictions of one cache. Each leaves a random stamp in a cache of its own, so that a put which was delayed can see
- * that it is too late. One that fails, or for which the caller cannot wait, is repeated in the background. This
+ * that it is too late. One that fails is repeated in the background. This
  * instance misses the key meanwhile. All {@linkplain Key.Opaque opaque keys} share one stamp, and are recorded
  * in {@link EvictedKeys}. Any thread.
  */
@@ -44,6 +46,7 @@ final class CacheEvictions {
     private final Environment environment;
     private final SharedState shared;
     private final SharedAccess access;
+    private final String name;
     private final SharedMap<String, byte[]> map;
     private final SharedMap<String, byte[]> stamps;
     /** The key of the stamp of {@link #clear}, with which the others begin. */
@@ -59,6 +62,8 @@ final class CacheEvictions {
 
     private final AtomicReference<@Nullable Object> pendingClear = new AtomicReference<>();
     private final AtomicBoolean isDraining = new AtomicBoolean();
+    /** Why the last eviction has failed; null once one in the background has succeeded. */
+    private volatile @Nullable HandoverException outage;
 
     CacheEvictions(
             Environment environment,
@@ -68,6 +73,7 @@ final class CacheEvictions {
             Codec<Object> codec) {
         this.environment = environment;
         this.shared = shared;
+        this.name = name;
         this.map = map;
         access = shared.internals();
         stamps = shared.cache(STAMPS, SharedCacheManager.BYTES, StampTrimmer.MAX_BYTES);
@@ -173,6 +179,20 @@ final class CacheEvictions {
 
     // ---- for a caller that waits
 
+    /**
+     * Throws at once while evictions fail, if other calls would queue behind this thread's wait for a time-out.
+     *
+     * @param instead begins the eviction in the background
+     */
+    void refuseToQueue(Runnable instead) {
+        HandoverException known = outage;
+        if (known != null && EventLoops.delaysOtherCalls()) {
+            instead.run();
+            throw new OutcomeUnknownException("cache '" + name + "': the eviction continues in the background, because"
+                    + " an earlier one has failed: " + known.getMessage());
+        }
+    }
+
     /** Returns a transaction that fails if another such one for this key commits first. Updates this copy. */
     SharedTransaction exclusive(Key key) {
         SharedTransaction transaction = shared.transaction();
@@ -215,6 +235,7 @@ final class CacheEvictions {
             access.awaitOwnChanges();
             return existed;
         } catch (HandoverException e) {
+            outage = e;
             evictLater(key);
             throw e;
         }
@@ -225,6 +246,7 @@ final class CacheEvictions {
         try {
             remove(keys);
         } catch (HandoverException e) {
+            outage = e;
             keys.forEach(this::evictLater);
             throw e;
         }
@@ -235,6 +257,7 @@ final class CacheEvictions {
         try {
             removeAll();
         } catch (HandoverException e) {
+            outage = e;
             clearLater();
             throw e;
         }
@@ -336,6 +359,7 @@ final class CacheEvictions {
         Object clear = pendingClear.get();
         Map<Key, Object> keys = new HashMap<>(pending);
         if (isSettled(clear != null, keys.keySet())) {
+            outage = null;
             keys.forEach(pending::remove);
             pendingClear.compareAndSet(clear, null);
         } else {
@@ -358,7 +382,11 @@ final class CacheEvictions {
             return true;
         } catch (RuntimeException e) {
             log.report(e);
-            return !(e instanceof HandoverException known) || known.retry() == HandoverException.Retry.NEVER;
+            if (e instanceof HandoverException known) {
+                outage = known;
+                return known.retry() == HandoverException.Retry.NEVER;
+            }
+            return true;
         }
     }
 }

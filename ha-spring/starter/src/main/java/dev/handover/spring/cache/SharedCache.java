@@ -6,6 +6,8 @@ import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
 import dev.handover.shared.internal.adapters.SharedAccess;
 import dev.handover.spring.cache.CacheEvictions.Seen;
+import dev.handover.spring.internal.cachecalls.CachedCall;
+import dev.handover.spring.internal.cachecalls.EventLoops;
 import dev.handover.spring.internal.cachetypes.DeclaredType;
 import dev.handover.spring.internal.cachetypes.TypedCache;
 import dev.handover.spring.internal.cachetypes.ValueTypes;
@@ -19,18 +21,17 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
 import org.springframework.cache.support.SimpleValueWrapper;
 import org.springframework.util.ClassUtils;
-import reactor.core.scheduler.Schedulers;
 
 /** One cache of a {@link SharedCacheManager}, or a view of it for one call of a method. */
 final class SharedCache implements TypedCache {
-    private static final boolean HAS_REACTOR = isPresent("reactor.core.scheduler.Schedulers");
     private static final boolean HAS_TRANSACTIONS =
-            isPresent("org.springframework.transaction.support.TransactionSynchronization");
+            ClassUtils.isPresent("org.springframework.transaction.support.TransactionSynchronization", SharedCache.class.getClassLoader());
 
     /** What a put means. */
     private enum Put {
@@ -131,14 +132,6 @@ final class SharedCache implements TypedCache {
         return new SharedCache(this, type, fills ? Put.FILL : Put.CHANGE);
     }
 
-    private static boolean isPresent(String type) {
-        return ClassUtils.isPresent(type, SharedCache.class.getClassLoader());
-    }
-
-    private static boolean mustNotWait() {
-        return HAS_REACTOR && Schedulers.isInNonBlockingThread();
-    }
-
     /** Returns null if this thread has no transaction that can write. */
     private @Nullable CacheTransaction transaction() {
         return HAS_TRANSACTIONS ? CacheTransaction.join(writes, evictions) : null;
@@ -230,7 +223,7 @@ final class SharedCache implements TypedCache {
     }
 
     private @Nullable ValueWrapper read(@Nullable Key id) {
-        return read(id, () -> CompletableFuture.completedFuture(!mustNotWait() && access.awaitConfirmation()))
+        return read(id, () -> CompletableFuture.completedFuture(!EventLoops.isCurrent() && access.awaitConfirmation()))
                 .join();
     }
 
@@ -313,7 +306,7 @@ final class SharedCache implements TypedCache {
             if (other == null) {
                 return load(key, loader, own);
             } else if (other.loader == Thread.currentThread()
-                    || mustNotWait()
+                    || EventLoops.isCurrent()
                     || !access.awaitConfirmation()
                     || !other.mayJoin()) {
                 ValueWrapper present = read(id);
@@ -366,38 +359,58 @@ final class SharedCache implements TypedCache {
         }
     }
 
+    /**
+     * Returns how a look-up of this thread gets a confirmation. Spring calls the method on the thread that reports a
+     * miss, so the answer comes later only if the method can be invoked first.
+     */
+    private Supplier<CompletableFuture<Boolean>> confirmation() {
+        CachedCall call = CachedCall.ofPublisher();
+        return () -> {
+            if (!EventLoops.isCurrent()) {
+                return CompletableFuture.completedFuture(access.awaitConfirmation());
+            }
+            CompletableFuture<Boolean> answer = access.confirmation();
+            return call == null || answer.isDone()
+                    ? CompletableFuture.completedFuture(answer.getNow(false))
+                    : call.continueAfter(answer);
+        };
+    }
+
     @Override
     public @Nullable CompletableFuture<?> retrieve(Object key) {
         asynchronous = true;
-        CompletableFuture<?> hit = read(keyOf(key), access::confirmation).thenApply(found -> noteMiss(key, found));
+        CompletableFuture<?> hit = read(keyOf(key), confirmation()).thenApply(found -> noteMiss(key, found));
         return hit.isDone() && hit.join() == null ? null : hit;
     }
 
     @Override
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
         asynchronous = true;
-        return readOr(keyOf(key), () -> loadOnce(keyToWrite(key), loader));
+        Supplier<CompletableFuture<Boolean>> confirmation = confirmation();
+        return readOr(keyOf(key), confirmation, () -> loadOnce(keyToWrite(key), confirmation, loader));
     }
 
-    private <T> CompletableFuture<T> readOr(@Nullable Key id, Supplier<CompletableFuture<T>> loader) {
-        return read(id, access::confirmation)
+    private <T> CompletableFuture<T> readOr(
+            @Nullable Key id, Supplier<CompletableFuture<Boolean>> confirmation, Supplier<CompletableFuture<T>> loader) {
+        return read(id, confirmation)
                 .thenCompose(hit -> hit == null ? loader.get() : CompletableFuture.completedFuture(cast(hit.get())));
     }
 
     @SuppressWarnings("unchecked") // Spring's interface leaves the type to the caller
-    private <T> CompletableFuture<T> loadOnce(@Nullable Key id, Supplier<CompletableFuture<T>> loader) {
+    private <T> CompletableFuture<T> loadOnce(
+            @Nullable Key id, Supplier<CompletableFuture<Boolean>> confirmation, Supplier<CompletableFuture<T>> loader) {
         if (id == null || !id.isStorable()) {
             return loader.get();
         }
         Load own = new Load(evictions.see(id), null, false);
         Load other = loads.putIfAbsent(id, own);
         if (other != null) {
-            return access.confirmation()
+            return confirmation.get()
                     .thenCompose(confirmed ->
-                            confirmed && other.mayJoin() ? (CompletableFuture<T>) other.value : readOr(id, loader));
+                            confirmed && other.mayJoin() ? (CompletableFuture<T>) other.value : readOr(id, confirmation, loader));
         }
         // An earlier load may have ended since the miss.
-        readOr(id, () -> Objects.requireNonNull(loader.get(), "the loader has returned no future")
+        readOr(id, confirmation, () -> Objects.requireNonNull(loader.get(), "the loader has returned no future")
                         .thenApply(value -> loaded(own, value)))
                 .whenComplete((value, failure) -> end(own, value, failure));
         return (CompletableFuture<T>) own.value;
@@ -430,13 +443,16 @@ final class SharedCache implements TypedCache {
         if (transaction != null) {
             loads.remove(id);
             transaction.put(id, bytes);
-        } else if (mustNotWait() || asynchronous && writes.read(id) == null && !loads.containsKey(id)) {
+        } else if (asynchronous && (EventLoops.isCurrent() || writes.read(id) == null && !loads.containsKey(id))) {
             Load own = new Load(evictions.see(id), null, true);
             own.value.complete(value);
             loads.put(id, own);
             storeLater(own, bytes);
         } else {
             loads.remove(id);
+            if (puts == Put.CHANGE || writes.read(id) != null) {
+                evictions.refuseToQueue(() -> evictions.evictLater(id));
+            }
             writes.put(id, bytes, puts == Put.CHANGE);
         }
     }
@@ -471,8 +487,6 @@ final class SharedCache implements TypedCache {
         CacheTransaction transaction = transaction();
         if (transaction != null) {
             transaction.put(id, null);
-        } else if (mustNotWait()) {
-            evictions.evictLater(id);
         } else {
             writes.supersede(id);
         }
@@ -536,15 +550,17 @@ final class SharedCache implements TypedCache {
         if (transaction != null) {
             transaction.evicted(id);
         }
-        if (mustNotWait()) {
-            boolean existed = writes.read(id) != null;
-            evictions.evictLater(id);
-            return existed;
-        } else if (reports) {
-            return evictions.evict(id);
-        }
-        evictions.evictAll(List.of(id));
-        return false;
+        BooleanSupplier eviction = () -> {
+            evictions.refuseToQueue(() -> evictions.evictLater(id));
+            if (reports) {
+                return evictions.evict(id);
+            }
+            evictions.evictAll(List.of(id));
+            return false;
+        };
+        CachedCall call = CachedCall.ofPublisher();
+        return (call == null || !call.beginsBefore(eviction::getAsBoolean, (errors, e) -> errors.handleCacheEvictError(e, this, key)))
+                && eviction.getAsBoolean();
     }
 
     @Override
@@ -555,10 +571,13 @@ final class SharedCache implements TypedCache {
         if (transaction != null) {
             transaction.cleared();
         }
-        if (mustNotWait()) {
-            evictions.clearLater();
-        } else {
+        Runnable clearing = () -> {
+            evictions.refuseToQueue(evictions::clearLater);
             evictions.clear();
+        };
+        CachedCall call = CachedCall.ofPublisher();
+        if (call == null || !call.beginsBefore(clearing, (errors, e) -> errors.handleCacheClearError(e, this))) {
+            clearing.run();
         }
     }
 

@@ -42,8 +42,9 @@ import org.springframework.cache.CacheManager;
  * If the codec cannot restore it, calls with it bypass the cache, and {@code putIfAbsent} throws an {@link
  * IllegalArgumentException}.
  *
- * <p>A {@code @Cacheable} method does not wait for the put after a miss. On Reactor's non-blocking threads, only {@code
- * putIfAbsent} waits. The bean of the starter respects {@code spring.cache.cache-names}.
+ * <p>A {@code @Cacheable} method does not wait for the put after a miss. Evictions wait on every thread. If this
+ * manager is a bean, those of methods that return a future or a publisher do so without blocking an event loop. {@code
+ * retrieve} waits for a confirmation as {@code get} does, so that a loader runs on its caller's thread.
  */
 public final class SharedCacheManager implements CacheManager {
     private static final Logger LOG = Loggers.of(SharedCacheManager.class);

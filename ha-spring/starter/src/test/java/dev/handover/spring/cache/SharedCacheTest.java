@@ -28,7 +28,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -199,9 +198,7 @@ class SharedCacheTest {
         List.of(1, 2).forEach(other::evict);
 
         long began = environment.nanoTime();
-        CompletableFuture<?> later = cache.retrieve(1);
-        assertThat(since(began)).isLessThan(Duration.ofMillis(1));
-        assertThat(Await.get(later)).isNull();
+        assertThat(cache.retrieve(1)).as("a later miss would call the method on another thread").isNull();
         for (int key : List.of(1, 2, 1, 2)) {
             assertThat(cache.get(key)).isNull();
             assertThat(cache.get(key, () -> "new")).isEqualTo("new");
@@ -637,37 +634,54 @@ class SharedCacheTest {
         assertThat(restarted.getCache("outdated").get(new Pair(1, 2))).isNull();
     }
 
+    private static void onEventLoop(Runnable calls) {
+        Thread caller = Thread.currentThread();
+        Schedulers.registerNonBlockingThreadPredicate(thread -> thread == caller);
+        try {
+            calls.run();
+        } finally {
+            Schedulers.resetNonBlockingThreadPredicate();
+        }
+    }
+
     @Test
-    void shouldNeverWaitOnAnEventLoop() throws Exception {
+    void shouldWaitOnAnEventLoopForChangesButNotForReadsOrFills() throws Exception {
         restartWithLeases();
         List.of(1, 2, 4).forEach(key -> cache.put(key, "older"));
         settle();
-        Thread caller = Thread.currentThread();
-        AtomicBoolean isEventLoop = new AtomicBoolean(true);
-        Schedulers.registerNonBlockingThreadPredicate(thread -> isEventLoop.get() && thread == caller);
-        try {
+        onEventLoop(() -> {
             long began = environment.nanoTime();
-            cache.put(1, "newer");
-            cache.evict(2);
             assertThat(cache.get(3, () -> "loaded")).isEqualTo("loaded");
-            assertThat(cache.get(1)).as("the put is not confirmed yet").isNull();
-            assertThat(cache.get(2)).isNull();
             assertThat(cache.get(4, String.class)).isEqualTo("older");
-            CompletableFuture<?> confirmed = cache.retrieve(1);
-            assertThat(Duration.ofNanos(environment.nanoTime() - began)).isLessThan(Duration.ofNanos(100_000));
-            assertThat(((Cache.ValueWrapper) Await.get(confirmed)).get()).isEqualTo("newer");
-            settle();
-            assertThat(other.get(1, String.class) + other.get(3, String.class)).isEqualTo("newerloaded");
-            assertThat(other.get(2)).isNull();
+            assertThat(cache.retrieve(4)).isDone();
+            assertThat(since(began)).isLessThan(Duration.ofNanos(100_000));
+            cache.evict(2);
+        });
+        assertThat(other.get(2)).isNull();
+        onEventLoop(() -> changing(cache).put(1, "newer"));
+        assertThat(other.get(1, String.class)).isNotEqualTo("older");
+        onEventLoop(cache::clear);
+        assertThat(other.get(4)).isNull();
+    }
 
-            cache.clear();
-            assertThat(cache.get(1)).isNull();
-            settle();
-            assertThat(other.get(1)).isNull();
-        } finally {
-            isEventLoop.set(false);
-            Schedulers.resetNonBlockingThreadPredicate();
-        }
+    @Test
+    void shouldBlockAnEventLoopOnlyOnceInAnOutage() throws Exception {
+        List.of(1, 2, 3, 4).forEach(key -> cache.put(key, "older"));
+        cluster.isolate("node-2");
+        onEventLoop(() -> {
+            assertThatThrownBy(() -> cache.evict(1)).isInstanceOf(HandoverException.class);
+            long began = environment.nanoTime();
+            assertThatThrownBy(() -> cache.evict(2)).hasMessageContaining("continues in the background");
+            assertThatThrownBy(() -> changing(cache).put(3, "newer")).isInstanceOf(HandoverException.class);
+            assertThat(since(began)).isLessThan(Duration.ofMillis(1));
+        });
+
+        cluster.heal();
+        cluster.awaitInSync();
+        cluster.sleep(Duration.ofSeconds(2));
+        assertThat(List.of(1, 2, 3)).allMatch(key -> other.get(key) == null);
+        onEventLoop(() -> cache.evict(4));
+        assertThat(other.get(4)).isNull();
     }
 
     private static TransactionTemplate transactions() {
@@ -783,6 +797,8 @@ class SharedCacheTest {
 
     @Test
     void shouldServeFuturesWithoutWaitingForTheGroup() throws Exception {
+        restartWithLeases();
+        settle();
         long began = environment.nanoTime();
         CompletableFuture<String> loading = new CompletableFuture<>();
         CompletableFuture<String> first = cache.retrieve(1, () -> loading);
@@ -791,13 +807,12 @@ class SharedCacheTest {
         cache.put(2, null);
 
         assertThat(first).isCompletedWithValue("loaded");
-        CompletableFuture<?> stored = cache.retrieve(2);
         assertThat(cache.retrieve(3, () -> CompletableFuture.failedFuture(new IOException("down"))))
                 .isCompletedExceptionally();
         assertThat(cache.retrieve(3, () -> CompletableFuture.completedFuture("again")))
                 .isCompletedWithValue("again");
         assertThat(Duration.ofNanos(environment.nanoTime() - began)).isLessThan(Duration.ofMillis(1));
-        assertThat(((Cache.ValueWrapper) Await.get(stored)).get()).isNull();
+        assertThat(((Cache.ValueWrapper) Await.get(cache.retrieve(2))).get()).isNull();
         assertThat(Await.get(second)).isEqualTo("loaded");
         settle();
         assertThat(other.get(1, String.class)).isEqualTo("loaded");

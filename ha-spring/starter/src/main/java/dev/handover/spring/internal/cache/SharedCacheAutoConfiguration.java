@@ -94,6 +94,11 @@ public final class SharedCacheAutoConfiguration {
         return new ResolverInstaller(beans, () -> has(beans, SharedCacheManager.class));
     }
 
+    @Bean
+    static CacheBeans handoverCacheBeans() {
+        return new CacheBeans();
+    }
+
     /** Otherwise each instance would have a cache of its own, although the property promises a shared one. */
     @Bean
     @ConditionalOnSetting(CacheProperties.ENABLED)
