@@ -7,6 +7,9 @@ import dev.handover.shared.SharedContent.Entry;
 import dev.handover.shared.internal.adapters.RoomRefusals;
 import dev.handover.shared.internal.adapters.SessionKeys;
 import dev.handover.shared.internal.adapters.SharedAccess;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -67,6 +70,23 @@ final class AdapterAccess implements SharedAccess {
     @Override
     public RoomRefusals refusals() {
         return machine.refusals();
+    }
+
+    @Override
+    public int sizeOfCache(String name) {
+        return machine.content().map(Caches.PREFIX + name).size();
+    }
+
+    @Override
+    public List<String> keysOutliving(SharedMap<String, ?> cache, Duration time) {
+        long latest = Entry.due(log().timeMillis(), time.toMillis());
+        List<String> keys = new ArrayList<>();
+        machine.content().map(cache.codec().name()).forEach((key, entry) -> {
+            if (entry.dueMillis() > latest) {
+                keys.add(key);
+            }
+        });
+        return keys;
     }
 
     @Override

@@ -2,23 +2,36 @@ package dev.handover.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
+import dev.handover.shared.internal.adapters.SharedAccess;
 import dev.handover.spring.cache.SharedCacheManager;
 import dev.handover.spring.internal.cache.SharedCacheAutoConfiguration;
+import dev.handover.spring.internal.cache.UnsharedCachesAutoConfiguration;
 import dev.handover.spring.internal.lifecycle.TestContextMark;
 import dev.handover.spring.internal.serialization.SerializationAutoConfiguration;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.search.RequiredSearch;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.Serializable;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToDoubleFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
+import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -94,7 +107,8 @@ class CacheManagerBeanTest {
                     HandoverAutoConfiguration.class,
                     HandoverSharedStateAutoConfiguration.class,
                     SerializationAutoConfiguration.class,
-                    SharedCacheAutoConfiguration.class))
+                    SharedCacheAutoConfiguration.class,
+                    UnsharedCachesAutoConfiguration.class))
             .withBean(TestContextMark.BEAN, Object.class, Object::new)
             .withUserConfiguration(Catalog.class);
 
@@ -123,8 +137,113 @@ class CacheManagerBeanTest {
                     assertThat(manager.getCache("other")).isNull();
                     assertThat(context.getBean(SharedState.class).status().maps())
                             .extracting(map -> map.name())
-                            .containsExactly("handover.cache/handover.evictions", "handover.cache/prices");
+                            .containsExactly(
+                                    "handover.cache/handover.caches",
+                                    "handover.cache/handover.evictions",
+                                    "handover.cache/prices");
                 });
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            spring.cache.cache-names=prices                                             | 3600
+            spring.cache.caffeine.spec=maximumSize=5,recordStats                        | 3600
+            spring.cache.caffeine.spec=maximumSize=5,expireAfterWrite=2m                | 120
+            spring.cache.caffeine.spec=expireAfterAccess=PT5M,expireAfterWrite=1d       | 300
+            spring.cache.redis.time-to-live=600000                                      | 600
+            spring.cache.redis.time-to-live=2d                                          | 172800
+            spring.cache.redis.time-to-live=2d handover.cache.time-to-live=3m           | 180
+            spring.cache.redis.time-to-live=2m handover.cache.caches.prices.max-size=1MB | 120
+            spring.cache.jcache.config=ehcache.xml handover.cache.time-to-live=never    | 0
+            handover.cache.caches.prices.time-to-live=never                             | 0
+            handover.cache.time-to-live=0                                               | 0
+            """)
+    @SuppressWarnings("unchecked")
+    void shouldKeepTheExpiryThatTheApplicationHasSet(String settings, long seconds) {
+        runner.withPropertyValues(ON).withPropertyValues(settings.split(" ")).run(context -> {
+            Cache cache = context.getBean(CacheManager.class).getCache("prices");
+            cache.put(1, "value");
+            SharedAccess state = context.getBean(SharedState.class).internals();
+            var entries = (SharedMap<String, ?>) cache.getNativeCache();
+
+            Duration time = seconds == 0 ? Duration.ofDays(10_000) : Duration.ofSeconds(seconds);
+            assertThat(state.keysOutliving(entries, time.minusSeconds(60))).hasSize(1);
+            assertThat(state.keysOutliving(entries, time.plusSeconds(60))).hasSize(seconds == 0 ? 1 : 0);
+        });
+    }
+
+    @Test
+    void shouldRefuseAnExpiryThatItCannotRead() {
+        runner.withPropertyValues(ON)
+                .withPropertyValues("spring.cache.jcache.config=ehcache.xml")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining("handover.cache.time-to-live: is not set")
+                        .hasStackTraceContaining("spring.cache.jcache.config"));
+        runner.withPropertyValues(ON, "spring.cache.caffeine.spec=expireAfterWrite=soon")
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("=soon' has no duration"));
+    }
+
+    static class Customizing {
+        @Bean
+        CacheManagerCustomizer<SharedCacheManager> onlyPrices() {
+            return manager -> manager.setCacheNames(List.of("prices"));
+        }
+
+        @Bean
+        CacheManagerCustomizer<ConcurrentMapCacheManager> forAnotherManager() {
+            return manager -> manager.setAllowNullValues(false);
+        }
+    }
+
+    @Test
+    void shouldApplyTheCustomizersThatFit() {
+        runner.withPropertyValues(ON).withUserConfiguration(Customizing.class).run(context -> assertThat(
+                        context.getBean(CacheManager.class).getCache("other"))
+                .isNull());
+    }
+
+    @Test
+    void shouldListAndMeasureDeclaredAndLaterCaches() {
+        runner.withPropertyValues(ON).run(context -> {
+            MeterRegistry meters = new SimpleMeterRegistry();
+            context.getBean("handoverCacheMeters", MeterBinder.class).bindTo(meters);
+            CacheManager manager = context.getBean(CacheManager.class);
+            assertThat(manager.getCacheNames()).containsExactly("prices");
+
+            Cache later = manager.getCache("later");
+            List.of(1, 2, 3).forEach(key -> later.put(key, "value"));
+            later.evict(3);
+            List.of(1, 1, 1, 2, 3).forEach(later::get);
+
+            Tags tags = Tags.of("cache", "later", "name", "later", "cache.manager", "cacheManager");
+            ToDoubleFunction<RequiredSearch> count =
+                    found -> found.tags(tags).functionCounter().count();
+            assertThat(count.applyAsDouble(meters.get("cache.gets").tag("result", "hit")))
+                    .isEqualTo(4);
+            assertThat(count.applyAsDouble(meters.get("cache.gets").tag("result", "miss")))
+                    .isOne();
+            assertThat(count.applyAsDouble(meters.get("cache.puts"))).isEqualTo(3);
+            assertThat(count.applyAsDouble(meters.get("cache.evictions"))).isOne();
+            assertThat(meters.get("cache.size").tags(tags).gauge().value()).isEqualTo(2);
+            assertThat(meters.get("cache.size").tag("cache", "prices").gauge().value())
+                    .isZero();
+        });
+    }
+
+    @Test
+    void shouldSayThatEvictionsDoNotReachTheServersWithoutHandover(CapturedOutput output) {
+        runner.withPropertyValues("handover.enabled=false")
+                .run(context -> assertThat(context).hasNotFailed());
+        runner.withPropertyValues(ON).run(context -> assertThat(context).hasNotFailed());
+        assertThat(output.getAll()).doesNotContain("do not reach the shared caches");
+
+        runner.withPropertyValues(ON, "handover.enabled=false")
+                .run(context -> assertThat(context).hasNotFailed());
+        assertThat(output.getAll()).containsOnlyOnce("do not reach the shared caches");
     }
 
     @Test

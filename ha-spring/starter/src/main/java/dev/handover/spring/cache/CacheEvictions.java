@@ -76,7 +76,7 @@ final class CacheEvictions {
         this.name = name;
         this.map = map;
         access = shared.internals();
-        stamps = shared.cache(STAMPS, SharedCacheManager.BYTES, StampTrimmer.MAX_BYTES);
+        stamps = shared.cache(STAMPS, EntryFormat.BYTES, StampTrimmer.MAX_BYTES);
         trimmer = new StampTrimmer(shared, stamps);
         prefix = name + "/";
         index = new KeyIndex(access, map, stamps, prefix, codec);
@@ -171,6 +171,10 @@ final class CacheEvictions {
         } else {
             transaction.ifEquals(in, key, value);
         }
+    }
+
+    boolean hasPending() {
+        return pendingClear.get() != null || !pending.isEmpty();
     }
 
     boolean isPending(Key key) {
@@ -300,7 +304,7 @@ final class CacheEvictions {
         return !matches.equal().isEmpty();
     }
 
-    private void removeEntries(List<String> names) {
+    void removeEntries(List<String> names) {
         inCommands(names, (transaction, name) -> transaction.remove(map, name));
     }
 
@@ -367,10 +371,14 @@ final class CacheEvictions {
         }
     }
 
+    static boolean followsOtherSite(SharedAccess access) {
+        Configuration configuration = access.log().status().configuration();
+        return configuration != null && configuration.followsOtherSite();
+    }
+
     /** Returns false if it has to be repeated. A following site gets its evictions from the leading one. */
     private boolean isSettled(boolean clears, Collection<Key> keys) {
-        Configuration configuration = access.log().status().configuration();
-        if (configuration != null && configuration.followsOtherSite()) {
+        if (followsOtherSite(access)) {
             return true;
         }
         try {

@@ -3,6 +3,7 @@ package dev.handover.spring.cache;
 import dev.handover.HandoverException;
 import dev.handover.OverloadedException;
 import dev.handover.internal.Environment;
+import dev.handover.logging.internal.Loggers;
 import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedTransaction;
 import dev.handover.shared.internal.adapters.SharedAccess;
@@ -16,12 +17,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The puts of one cache. One that fails is only a later miss, because it evicts the key. Each change waits until this
  * instance's copy has it, so that no read has to wait. Any thread.
  */
 final class CacheWrites {
+    private static final Logger LOG = Loggers.of(SharedCacheManager.class);
+
     /** Bounds the values for which no caller waits. */
     static final int MAX_PENDING_BYTES = 4 << 20;
 
@@ -31,6 +35,13 @@ final class CacheWrites {
     private static final int THREADS = 16;
     private static final int MIN_COUNTED_BYTES = 512;
 
+    private static final Duration LONGEST_SWEEP_PAUSE = Duration.ofMinutes(10);
+    /** This instance's idea of the group's time can lag. */
+    private static final Duration CLOCK_MARGIN = Duration.ofMinutes(1);
+
+    private final Environment environment;
+    private final String cache;
+    private final CacheRecords records;
     private final SharedAccess access;
     private final SharedMap<String, byte[]> map;
     private final CacheEvictions evictions;
@@ -42,6 +53,7 @@ final class CacheWrites {
     private final Semaphore probe = new Semaphore(1);
 
     private volatile @Nullable HandoverException outage;
+    private volatile long sweptNanos;
 
     CacheWrites(
             Environment environment,
@@ -49,7 +61,12 @@ final class CacheWrites {
             SharedAccess access,
             SharedMap<String, byte[]> map,
             CacheEvictions evictions,
+            CacheRecords records,
             @Nullable Duration timeToLive) {
+        this.environment = environment;
+        this.records = records;
+        cache = name;
+        sweptNanos = environment.nanoTime();
         this.access = access;
         this.map = map;
         this.evictions = evictions;
@@ -108,6 +125,7 @@ final class CacheWrites {
 
     private boolean commit(SharedTransaction put, Key key, String name, byte[] value) {
         evictions.beforePut(key);
+        records.add(put, cache);
         byte[] entry = EntryFormat.entry(key, value);
         boolean isDone =
                 (timeToLive == null ? put.put(map, name, entry) : put.put(map, name, entry, timeToLive)).commit();
@@ -193,6 +211,27 @@ final class CacheWrites {
             if (present != null || commit(put, key, name, value)) {
                 return present;
             }
+        }
+    }
+
+    /**
+     * Removes the entries that other settings or releases have given a longer life, at most once in each time to live.
+     * The first time is after that pause, too, so that a release begins with warm caches. Never throws.
+     */
+    void removeOutliving() {
+        long now = environment.nanoTime();
+        Duration age = Duration.ofNanos(now - sweptNanos);
+        if (timeToLive == null
+                || age.compareTo(timeToLive) < 0 && age.compareTo(LONGEST_SWEEP_PAUSE) < 0
+                || !access.isRecent()
+                || CacheEvictions.followsOtherSite(access)) {
+            return;
+        }
+        try {
+            evictions.removeEntries(access.keysOutliving(map, timeToLive.plus(CLOCK_MARGIN)));
+            sweptNanos = now;
+        } catch (HandoverException e) {
+            LOG.debug("cache '{}': entries with a longer time to live stay until the next attempt", cache, e);
         }
     }
 

@@ -26,6 +26,19 @@ final class EntryFormat {
     /** The end of an anchor's name among the stamps of evictions. */
     static final String ANCHOR = OPAQUE + "anchor";
 
+    /** Values are encoded before they reach the map, so that a present one need not be readable. */
+    static final Codec<byte[]> BYTES = new Codec<>() {
+        @Override
+        public byte[] encode(byte[] value) {
+            return value;
+        }
+
+        @Override
+        public byte[] decode(byte[] bytes) {
+            return bytes;
+        }
+    };
+
     private static final byte VALUE = 1;
     private static final byte WITH_KEY = 2;
     private static final int HEAD = 1 + Integer.BYTES;

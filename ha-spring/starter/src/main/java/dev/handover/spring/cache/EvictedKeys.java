@@ -61,7 +61,7 @@ final class EvictedKeys {
         this.prefix = prefix;
         this.codec = codec;
         access = shared.internals();
-        records = shared.cache(NAME, SharedCacheManager.BYTES, BYTES);
+        records = shared.cache(NAME, EntryFormat.BYTES, BYTES);
         update = access.follow(records, this::changed);
     }
 

@@ -6,6 +6,7 @@ import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
 import dev.handover.shared.internal.adapters.SharedAccess;
 import dev.handover.spring.cache.CacheEvictions.Seen;
+import dev.handover.spring.internal.cacheaccess.CacheCounts;
 import dev.handover.spring.internal.cachecalls.CachedCall;
 import dev.handover.spring.internal.cachecalls.EventLoops;
 import dev.handover.spring.internal.cachetypes.DeclaredType;
@@ -21,7 +22,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
@@ -30,8 +30,8 @@ import org.springframework.util.ClassUtils;
 
 /** One cache of a {@link SharedCacheManager}, or a view of it for one call of a method. */
 final class SharedCache implements TypedCache {
-    private static final boolean HAS_TRANSACTIONS =
-            ClassUtils.isPresent("org.springframework.transaction.support.TransactionSynchronization", SharedCache.class.getClassLoader());
+    private static final boolean HAS_TRANSACTIONS = ClassUtils.isPresent(
+            "org.springframework.transaction.support.TransactionSynchronization", SharedCache.class.getClassLoader());
 
     /** What a put means. */
     private enum Put {
@@ -72,6 +72,7 @@ final class SharedCache implements TypedCache {
     private final Codec<Object> codec;
     private final CacheEvictions evictions;
     private final CacheWrites writes;
+    private final CacheCounts counts;
     private final FailureLog badKeys;
     private final FailureLog badReads;
     /** A put or an eviction removes the load of its key, whose value is then not stored. */
@@ -93,6 +94,7 @@ final class SharedCache implements TypedCache {
             String name,
             SharedMap<String, byte[]> map,
             Codec<Object> codec,
+            CacheRecords records,
             @Nullable Duration timeToLive) {
         this.environment = environment;
         this.name = name;
@@ -100,7 +102,8 @@ final class SharedCache implements TypedCache {
         this.codec = codec;
         access = shared.internals();
         evictions = new CacheEvictions(environment, shared, name, map, codec);
-        writes = new CacheWrites(environment, name, access, map, evictions, timeToLive);
+        writes = new CacheWrites(environment, name, access, map, evictions, records, timeToLive);
+        counts = new CacheCounts(name, () -> access.sizeOfCache(name));
         badKeys = new FailureLog(environment, name, "a call bypasses the cache");
         badReads = new FailureLog(environment, name, "a value cannot be read, which counts as a miss");
         loads = new ConcurrentHashMap<>();
@@ -120,6 +123,7 @@ final class SharedCache implements TypedCache {
         codec = cache.codec;
         evictions = cache.evictions;
         writes = cache.writes;
+        counts = cache.counts;
         badKeys = cache.badKeys;
         badReads = cache.badReads;
         loads = cache.loads;
@@ -145,6 +149,18 @@ final class SharedCache implements TypedCache {
     @Override
     public Object getNativeCache() {
         return map;
+    }
+
+    CacheEvictions evictions() {
+        return evictions;
+    }
+
+    CacheWrites writes() {
+        return writes;
+    }
+
+    CacheCounts counts() {
+        return counts;
     }
 
     // ---- keys and values
@@ -183,7 +199,9 @@ final class SharedCache implements TypedCache {
         return id;
     }
 
+    /** Encodes and counts a value that is put. */
     private byte[] encode(@Nullable Object value) {
+        counts.puts().increment();
         return EntryFormat.encode(value, codec);
     }
 
@@ -219,6 +237,11 @@ final class SharedCache implements TypedCache {
         if (hit == null && puts == Put.FILL) {
             missed = see(key);
         }
+        return counted(hit);
+    }
+
+    private @Nullable ValueWrapper counted(@Nullable ValueWrapper hit) {
+        (hit == null ? counts.misses() : counts.hits()).increment();
         return hit;
     }
 
@@ -287,7 +310,7 @@ final class SharedCache implements TypedCache {
 
     @Override
     public <T> @Nullable T get(Object key, Callable<T> loader) {
-        ValueWrapper hit = read(keyOf(key));
+        ValueWrapper hit = counted(read(keyOf(key)));
         if (hit != null) {
             return cast(hit.get());
         }
@@ -387,27 +410,37 @@ final class SharedCache implements TypedCache {
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
         asynchronous = true;
         Supplier<CompletableFuture<Boolean>> confirmation = confirmation();
-        return readOr(keyOf(key), confirmation, () -> loadOnce(keyToWrite(key), confirmation, loader));
+        return read(keyOf(key), confirmation)
+                .thenApply(this::counted)
+                .thenCompose(hit -> hit == null
+                        ? loadOnce(keyToWrite(key), confirmation, loader)
+                        : CompletableFuture.completedFuture(cast(hit.get())));
     }
 
     private <T> CompletableFuture<T> readOr(
-            @Nullable Key id, Supplier<CompletableFuture<Boolean>> confirmation, Supplier<CompletableFuture<T>> loader) {
+            @Nullable Key id,
+            Supplier<CompletableFuture<Boolean>> confirmation,
+            Supplier<CompletableFuture<T>> loader) {
         return read(id, confirmation)
                 .thenCompose(hit -> hit == null ? loader.get() : CompletableFuture.completedFuture(cast(hit.get())));
     }
 
     @SuppressWarnings("unchecked") // Spring's interface leaves the type to the caller
     private <T> CompletableFuture<T> loadOnce(
-            @Nullable Key id, Supplier<CompletableFuture<Boolean>> confirmation, Supplier<CompletableFuture<T>> loader) {
+            @Nullable Key id,
+            Supplier<CompletableFuture<Boolean>> confirmation,
+            Supplier<CompletableFuture<T>> loader) {
         if (id == null || !id.isStorable()) {
             return loader.get();
         }
         Load own = new Load(evictions.see(id), null, false);
         Load other = loads.putIfAbsent(id, own);
         if (other != null) {
-            return confirmation.get()
-                    .thenCompose(confirmed ->
-                            confirmed && other.mayJoin() ? (CompletableFuture<T>) other.value : readOr(id, confirmation, loader));
+            return confirmation
+                    .get()
+                    .thenCompose(confirmed -> confirmed && other.mayJoin()
+                            ? (CompletableFuture<T>) other.value
+                            : readOr(id, confirmation, loader));
         }
         // An earlier load may have ended since the miss.
         readOr(id, confirmation, () -> Objects.requireNonNull(loader.get(), "the loader has returned no future")
@@ -544,27 +577,32 @@ final class SharedCache implements TypedCache {
         if (id == null) {
             return false;
         }
+        counts.evictions().increment();
         lastMiss.remove();
         loads.remove(id);
         CacheTransaction transaction = transaction();
         if (transaction != null) {
             transaction.evicted(id);
         }
-        BooleanSupplier eviction = () -> {
-            evictions.refuseToQueue(() -> evictions.evictLater(id));
-            if (reports) {
-                return evictions.evict(id);
-            }
-            evictions.evictAll(List.of(id));
-            return false;
-        };
         CachedCall call = CachedCall.ofPublisher();
-        return (call == null || !call.beginsBefore(eviction::getAsBoolean, (errors, e) -> errors.handleCacheEvictError(e, this, key)))
-                && eviction.getAsBoolean();
+        boolean hasBegun = call != null
+                && call.beginsBefore(
+                        () -> evictNow(id, false), (errors, e) -> errors.handleCacheEvictError(e, this, key));
+        return !hasBegun && evictNow(id, reports);
+    }
+
+    private boolean evictNow(Key id, boolean reports) {
+        evictions.refuseToQueue(() -> evictions.evictLater(id));
+        if (reports) {
+            return evictions.evict(id);
+        }
+        evictions.evictAll(List.of(id));
+        return false;
     }
 
     @Override
     public void clear() {
+        counts.evictions().add(counts.size().getAsInt());
         lastMiss.remove();
         loads.clear();
         CacheTransaction transaction = transaction();

@@ -5,6 +5,7 @@ import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.typed.Codec;
 import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
+import dev.handover.spring.internal.cacheaccess.CacheAccess;
 import dev.handover.spring.internal.properties.UnknownProperties;
 import dev.handover.spring.internal.serialization.FilteredSerialization;
 import java.time.Duration;
@@ -52,18 +53,8 @@ public final class SharedCacheManager implements CacheManager {
     /** The size of a cache unless another one is configured: 32 MiB. */
     public static final long DEFAULT_MAX_BYTES = 32L << 20;
 
-    /** Values are encoded before they reach the map, so that a present one need not be readable. */
-    static final Codec<byte[]> BYTES = new Codec<>() {
-        @Override
-        public byte[] encode(byte[] value) {
-            return value;
-        }
-
-        @Override
-        public byte[] decode(byte[] bytes) {
-            return bytes;
-        }
-    };
+    /** The time to live of entries unless another one is configured: one hour. */
+    public static final Duration DEFAULT_TIME_TO_LIVE = Duration.ofHours(1);
 
     private record Settings(long maxBytes, @Nullable Duration timeToLive) {
         Settings {
@@ -79,7 +70,8 @@ public final class SharedCacheManager implements CacheManager {
     private final Codec<Object> codec;
     private final Map<String, Settings> settings = new ConcurrentHashMap<>();
     private final Map<String, Cache> caches = new ConcurrentHashMap<>();
-    private volatile Settings defaults = new Settings(DEFAULT_MAX_BYTES, null);
+    private final CacheUpkeep upkeep;
+    private volatile Settings defaults = new Settings(DEFAULT_MAX_BYTES, DEFAULT_TIME_TO_LIVE);
     private volatile @Nullable Set<String> only;
 
     /**
@@ -96,6 +88,7 @@ public final class SharedCacheManager implements CacheManager {
         this.shared = Objects.requireNonNull(shared, "shared");
         this.codec =
                 codec instanceof FilteredSerialization java ? java.exact() : Objects.requireNonNull(codec, "codec");
+        upkeep = new CacheUpkeep(environment, shared, this::getCache);
     }
 
     /**
@@ -153,13 +146,28 @@ public final class SharedCacheManager implements CacheManager {
                     meant);
         }
         Settings own = settings.getOrDefault(name, defaults);
-        SharedMap<String, byte[]> map = shared.cache(name, BYTES, own.maxBytes);
-        return new SharedCache(environment, shared, name, map, codec, own.timeToLive);
+        SharedMap<String, byte[]> map = shared.cache(name, EntryFormat.BYTES, own.maxBytes);
+        SharedCache cache = new SharedCache(environment, shared, name, map, codec, upkeep.records(), own.timeToLive);
+        upkeep.add(cache);
+        return cache;
     }
 
-    /** Returns the names of the caches that this instance has used, or those of {@link #setCacheNames}. */
+    /**
+     * Returns the names of {@link #setCacheNames}, or else those of the caches that this instance has used. A bean adds
+     * those that the bean with its name has filled on other instances.
+     */
     @Override
     public List<String> getCacheNames() {
+        upkeep.filled().forEach(this::getCache);
         return caches.keySet().stream().sorted().toList();
+    }
+
+    /**
+     * Returns what the auto-configuration needs. Not for applications.
+     *
+     * @hidden
+     */
+    public CacheAccess internals() {
+        return upkeep;
     }
 }

@@ -4,7 +4,8 @@
  * by their own `equals`. `StoredHashes` names the keys that its hash table cannot find, and `EvictedKeys` has those
  * that were evicted. `EntryFormat` has what is stored. `StampTrimmer` bounds the record of evictions.
  * `CacheWrites` and `CacheEvictions` change it, and a `CacheTransaction` delays that until a commit. `FailureLog`
- * reports failures that callers do not see.
+ * reports failures that callers do not see. `CacheUpkeep` looks after all caches of a manager, and `CacheRecords`
+ * shares their names.
  */
 @NullMarked
 package dev.handover.spring.cache;

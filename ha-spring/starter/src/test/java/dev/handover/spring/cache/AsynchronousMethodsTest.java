@@ -102,8 +102,8 @@ class AsynchronousMethodsTest {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = InMemoryCluster.start(
-                3, SharedState::stateMachine, node -> node.commandTimeout(Duration.ofSeconds(2)));
+        cluster =
+                InMemoryCluster.start(3, SharedState::stateMachine, node -> node.commandTimeout(Duration.ofSeconds(2)));
         context = new AnnotationConfigApplicationContext();
         context.registerBean(SharedCacheManager.class, () -> manager("node-2"));
         context.register(Prices.class, SharedCacheAutoConfiguration.class);
@@ -188,7 +188,10 @@ class AsynchronousMethodsTest {
         int key = cachedKey();
         Await.until("a hit without a query", () -> {
             int queries = QUERIES.get();
-            return "older".equals(asTenant(() -> prices.mono(key)).subscribeOn(loop).blockLast())
+            return "older"
+                            .equals(asTenant(() -> prices.mono(key))
+                                    .subscribeOn(loop)
+                                    .blockLast())
                     && QUERIES.get() == queries;
         });
     }
@@ -198,9 +201,7 @@ class AsynchronousMethodsTest {
         for (Function<Integer, Publisher<?>> change : changes()) {
             int key = cachedKey();
 
-            asTenant(() -> change.apply(key))
-                    .subscribeOn(loop)
-                    .blockLast();
+            asTenant(() -> change.apply(key)).subscribeOn(loop).blockLast();
 
             assertThat(other.get(key, String.class)).isNotEqualTo("older");
         }
@@ -223,8 +224,8 @@ class AsynchronousMethodsTest {
                         .block())
                 .as("the event loop is free while all wait")
                 .isTrue();
-        assertThat(results).allSatisfy(result -> assertThatThrownBy(result::join)
-                .hasCauseInstanceOf(HandoverException.class));
+        assertThat(results)
+                .allSatisfy(result -> assertThatThrownBy(result::join).hasCauseInstanceOf(HandoverException.class));
         heal();
         Await.until("the repeated evictions", () -> {
             other.put(key, "newer");

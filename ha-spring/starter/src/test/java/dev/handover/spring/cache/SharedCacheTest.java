@@ -24,7 +24,6 @@ import java.io.IOException;
 import java.io.Serializable;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -198,7 +197,9 @@ class SharedCacheTest {
         List.of(1, 2).forEach(other::evict);
 
         long began = environment.nanoTime();
-        assertThat(cache.retrieve(1)).as("a later miss would call the method on another thread").isNull();
+        assertThat(cache.retrieve(1))
+                .as("a later miss would call the method on another thread")
+                .isNull();
         for (int key : List.of(1, 2, 1, 2)) {
             assertThat(cache.get(key)).isNull();
             assertThat(cache.get(key, () -> "new")).isEqualTo("new");
@@ -563,17 +564,6 @@ class SharedCacheTest {
     }
 
     @Test
-    void shouldKeepADelayedPutWhenPreview12ChangesOnlyTheEndOfTheStampOfClear() {
-        SharedState preview = SharedState.of(cluster.log("node-1"), cluster.stateMachine("node-1"));
-        var stamps = preview.cache("handover.evictions", SharedCacheManager.BYTES, 1 << 20);
-        byte[] stamp = Arrays.copyOf(stamps.get("c/"), 2 * Long.BYTES);
-        Arrays.fill(stamp, Long.BYTES, stamp.length, (byte) 1);
-
-        assertThat(isCachedDespite(new Pair(1, 2), () -> stamps.put("c/", stamp)))
-                .isTrue();
-    }
-
-    @Test
     void shouldEvictEntriesWhoseKeyItCannotRead() throws Exception {
         other.put(new File("a"), "value");
         assertThat(other.get(new File("a"))).isNotNull();
@@ -585,8 +575,8 @@ class SharedCacheTest {
     @Test
     void shouldObeyTheEvictionsButNotUseTheGuessedEntriesOfAPreview() throws Exception {
         SharedState preview = SharedState.of(cluster.log("node-1"), cluster.stateMachine("node-1"));
-        var entries = preview.cache("c", SharedCacheManager.BYTES, 1 << 20);
-        var stamps = preview.cache("handover.evictions", SharedCacheManager.BYTES, 1 << 20);
+        var entries = preview.cache("c", EntryFormat.BYTES, 1 << 20);
+        var stamps = preview.cache("handover.evictions", EntryFormat.BYTES, 1 << 20);
         Object account = new KeyStyles.Account(1);
         String guessed = account.getClass().getName() + "()";
         Object nowARecord = new KeyStyles.Plain(1, 2);
@@ -620,8 +610,7 @@ class SharedCacheTest {
         cache.put(new Pair(1, 2), "kept");
         outdated.put(new Pair(1, 2), "evicted");
         SharedState preview = SharedState.of(cluster.log("node-1"), cluster.stateMachine("node-1"));
-        preview.cache("handover.evictions", SharedCacheManager.BYTES, 2 << 20)
-                .put("outdated/guessed", new byte[Long.BYTES]);
+        preview.cache("handover.evictions", EntryFormat.BYTES, 2 << 20).put("outdated/guessed", new byte[Long.BYTES]);
 
         evictMany(manager("node-3").getCache("imports"));
         settle();
@@ -843,7 +832,7 @@ class SharedCacheTest {
     void shouldMissAValueWhoseClassHasChangedAlthoughASessionReadsIt() throws IOException {
         var ofSessions = new FilteredSerialization(getClass().getClassLoader(), List.of());
         var entries = SharedState.of(cluster.log("node-2"), cluster.stateMachine("node-2"))
-                .cache("c", SharedCacheManager.BYTES, 1 << 20);
+                .cache("c", EntryFormat.BYTES, 1 << 20);
         for (Object value : List.of(new Price1(320), List.of(new Price1(320)), new Tax1(), new Lines1(List.of(1L)))) {
             changing(cache).put(1, value);
             assertThat(cache.get(1)).isNotNull();

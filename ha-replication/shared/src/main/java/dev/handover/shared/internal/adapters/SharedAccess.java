@@ -4,6 +4,8 @@ import dev.handover.Registration;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedTransaction;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,14 @@ public interface SharedAccess {
     void reserveFor(String prefix);
 
     RoomRefusals refusals();
+
+    // ---- caches in the own copy
+
+    /** Returns the number of entries of the cache with this name. */
+    int sizeOfCache(String name);
+
+    /** Returns the keys whose entries have no time to live, or one that lasts longer than this from now. */
+    List<String> keysOutliving(SharedMap<String, ?> cache, Duration time);
 
     // ---- the own copy
 

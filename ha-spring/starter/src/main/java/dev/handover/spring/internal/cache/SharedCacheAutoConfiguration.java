@@ -9,13 +9,17 @@ import dev.handover.spring.internal.properties.ConditionalOnSetting;
 import dev.handover.spring.internal.properties.FixedSettings;
 import dev.handover.spring.internal.properties.Settings;
 import dev.handover.spring.internal.serialization.FilteredSerialization;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -25,6 +29,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.StringUtils;
@@ -61,16 +66,23 @@ public final class SharedCacheAutoConfiguration {
     @Conditional(NoOtherProvider.class)
     @ConditionalOnBean({CacheAspectSupport.class, SharedState.class, FilteredSerialization.class})
     @ConditionalOnMissingBean(value = CacheManager.class, name = "cacheResolver")
-    SharedCacheManager cacheManager(SharedState shared, FilteredSerialization codec, Environment environment) {
+    SharedCacheManager cacheManager(
+            SharedState shared, FilteredSerialization codec, Environment environment, ListableBeanFactory beans) {
         CacheProperties properties = CacheProperties.of(environment);
         SharedCacheManager manager = new SharedCacheManager(shared, codec);
         DataSize size = Objects.requireNonNullElse(
                 properties.maxSize(), DataSize.ofBytes(SharedCacheManager.DEFAULT_MAX_BYTES));
-        manager.setDefaults(size.toBytes(), properties.timeToLiveOf(null));
+        Duration time = Objects.requireNonNullElseGet(
+                properties.timeToLive(),
+                () -> FormerExpiry.of(environment, beans, Customizers.ofOtherProviders(beans)));
+        manager.setDefaults(size.toBytes(), unlessNever(time));
         properties
                 .caches()
                 .forEach((name, own) -> manager.configure(
-                        name, Objects.requireNonNullElse(own.maxSize(), size).toBytes(), properties.timeToLiveOf(own)));
+                        name,
+                        Objects.requireNonNullElse(own.maxSize(), size).toBytes(),
+                        unlessNever(Objects.requireNonNullElse(own.timeToLive(), time))));
+        Customizers.apply(beans, manager);
         List<String> names = Binder.get(environment)
                 .bind("spring.cache.cache-names", Bindable.listOf(String.class))
                 .orElseGet(List::of);
@@ -87,6 +99,10 @@ public final class SharedCacheAutoConfiguration {
         return manager;
     }
 
+    private static @Nullable Duration unlessNever(Duration time) {
+        return time.isZero() ? null : time;
+    }
+
     /** Also serves a manager that the application declares. */
     @Bean
     @ConditionalOnBean(CacheAspectSupport.class)
@@ -95,8 +111,17 @@ public final class SharedCacheAutoConfiguration {
     }
 
     @Bean
-    static CacheBeans handoverCacheBeans() {
-        return new CacheBeans();
+    static CacheBeans handoverCacheBeans(ConfigurableListableBeanFactory beans, Environment environment) {
+        return new CacheBeans(beans, environment);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "io.micrometer.core.instrument.binder.cache.CacheMeterBinder")
+    static class Metrics {
+        @Bean
+        CacheMeters handoverCacheMeters(ListableBeanFactory beans) {
+            return new CacheMeters(beans);
+        }
     }
 
     /** Otherwise each instance would have a cache of its own, although the property promises a shared one. */

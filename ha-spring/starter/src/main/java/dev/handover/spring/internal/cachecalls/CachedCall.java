@@ -48,7 +48,8 @@ public final class CachedCall implements MethodInvocation {
         CachedCall call = CURRENT.get();
         return call == null
                         || call.isInvoked
-                        || CompletionStage.class.isAssignableFrom(call.getMethod().getReturnType())
+                        || CompletionStage.class.isAssignableFrom(
+                                call.getMethod().getReturnType())
                 ? null
                 : call;
     }

@@ -21,7 +21,8 @@ final class ChangingResult {
     /** Completes when Spring has added its stages to a future. */
     private final CompletableFuture<Boolean> isWired = new CompletableFuture<>();
     /** For many values, Spring changes the cache in a subscriber of its own, whose failure reaches no other. */
-    private final Sinks.Many<RuntimeException> failures = Sinks.many().multicast().directBestEffort();
+    private final Sinks.Many<RuntimeException> failures =
+            Sinks.many().multicast().directBestEffort();
 
     private @Nullable CompletableFuture<?> before;
 

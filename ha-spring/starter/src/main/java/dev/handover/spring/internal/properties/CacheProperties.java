@@ -16,7 +16,8 @@ import org.springframework.util.unit.DataSize;
  * @param enabled Whether the caches of @Cacheable are shared. The application needs @EnableCaching, and must not have
  *     its own CacheManager or set spring.cache.type.
  * @param maxSize Memory for each cache on each instance, beyond which its oldest entries are evicted. Default: 32MB.
- * @param timeToLive Time after which an entry is removed; 0 for never. Entries outlive restarts. Default: never.
+ * @param timeToLive Time after which an entry is removed, or never. Without it, the expiry in
+ *     spring.cache.caffeine.spec or spring.cache.redis.time-to-live applies. Entries outlive restarts. Default: 1h.
  * @param caches Settings of single caches, by their names: handover.cache.caches.NAME.max-size and time-to-live.
  */
 public record CacheProperties(
@@ -34,7 +35,7 @@ public record CacheProperties(
      * Settings of one cache.
      *
      * @param maxSize Memory for the cache with this name. Default: handover.cache.max-size.
-     * @param timeToLive Time after which an entry of this cache is removed; 0 for never. Default:
+     * @param timeToLive Time after which an entry of this cache is removed, or never. Default:
      *     handover.cache.time-to-live.
      */
     public record Single(@Nullable DataSize maxSize, @Nullable Duration timeToLive) {}
@@ -53,14 +54,8 @@ public record CacheProperties(
         }
         if (time != null && time.isNegative()) {
             throw new InvalidPropertyException(
-                    prefix + ".time-to-live", time + " is negative", "Use a duration such as 10m, or 0 for none.");
+                    prefix + ".time-to-live", time + " is negative", "Use a duration such as 10m, or never.");
         }
-    }
-
-    /** Returns the time to live of a cache with these settings, or without any; null if entries have none. */
-    public @Nullable Duration timeToLiveOf(@Nullable Single own) {
-        Duration time = own == null || own.timeToLive == null ? timeToLive : own.timeToLive;
-        return time == null || time.isZero() ? null : time;
     }
 
     /** Binds these properties alone, because a test without a node has no {@link HandoverProperties}. */

@@ -25,6 +25,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 public final class LenientBindHandler extends AbstractBindHandler {
     private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("handover");
     private static final ConfigurationPropertyName GUARDS = ROOT.append("guards");
+    private static final ConfigurationPropertyName CACHE = ROOT.append("cache");
     private static final ConfigurationPropertyName TARGETS = ConfigurationPropertyName.of("handover.continuity.target");
 
     /** The only text that is not stripped, because it may contain any character. */
@@ -111,6 +112,9 @@ public final class LenientBindHandler extends AbstractBindHandler {
     private static @Nullable Object meant(ConfigurationPropertyName name, Bindable<?> target, String text) {
         Class<?> type = target.getType().resolve(Object.class);
         if (type == Duration.class && isOfGuard(name, "timelimit") && Settings.isOff(text)) {
+            return Duration.ZERO;
+        }
+        if (type == Duration.class && CACHE.isAncestorOf(name) && text.strip().equalsIgnoreCase("never")) {
             return Duration.ZERO;
         }
         if (text.equals(text.strip()) || type.isRecord()) {

@@ -1,0 +1,125 @@
+package dev.handover.spring.cache;
+
+import dev.handover.Registration;
+import dev.handover.internal.Environment;
+import dev.handover.logging.internal.Loggers;
+import dev.handover.shared.SharedState;
+import dev.handover.spring.internal.cacheaccess.CacheAccess;
+import dev.handover.spring.internal.cacheaccess.CacheCounts;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Looks after all caches of one manager, from its start to its end. */
+final class CacheUpkeep implements CacheAccess {
+    private static final Logger LOG = Loggers.of(SharedCacheManager.class);
+    private static final long PAUSE_SECONDS = 5;
+    private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private final Environment environment;
+    private final SharedState shared;
+    private final Consumer<String> opener;
+    private final List<SharedCache> caches = new CopyOnWriteArrayList<>();
+
+    // Guarded by this.
+    private final List<Consumer<SharedCache>> listeners = new ArrayList<>();
+    private @Nullable CacheRecords records;
+    private @Nullable Registration timer;
+
+    /** @param opener creates the cache with a name, if the manager allows it */
+    CacheUpkeep(Environment environment, SharedState shared, Consumer<String> opener) {
+        this.environment = environment;
+        this.shared = shared;
+        this.opener = opener;
+    }
+
+    synchronized CacheRecords records() {
+        if (records == null) {
+            records = new CacheRecords(shared);
+        }
+        return records;
+    }
+
+    synchronized void add(SharedCache cache) {
+        caches.add(cache);
+        listeners.forEach(listener -> listener.accept(cache));
+    }
+
+    /** Returns the caches that any instance has filled; none before the start. */
+    List<String> filled() {
+        return hasStarted() ? records().filled() : List.of();
+    }
+
+    @Override
+    public synchronized void start(String beanName, boolean beginsEmpty) {
+        if (timer != null || shared.internals() == null) { // a mock has none
+            return;
+        }
+        records().belongTo(beanName);
+        if (beginsEmpty) {
+            forEachCache(cache -> cache.evictions().clearLater());
+        }
+        timer = environment.timers().every(PAUSE_SECONDS, TimeUnit.SECONDS, this::tick);
+    }
+
+    private synchronized boolean hasStarted() {
+        return timer != null;
+    }
+
+    @Override
+    public void open(Collection<String> names) {
+        if (hasStarted()) {
+            names.forEach(opener);
+        }
+    }
+
+    private void tick() {
+        open(filled());
+        caches.forEach(cache -> cache.writes().removeOutliving());
+    }
+
+    @Override
+    public void onCache(Consumer<CacheCounts> listener) {
+        forEachCache(cache -> listener.accept(cache.counts()));
+    }
+
+    private synchronized void forEachCache(Consumer<SharedCache> listener) {
+        listeners.add(listener);
+        caches.forEach(listener);
+    }
+
+    @Override
+    public void close() {
+        synchronized (this) {
+            if (timer != null) {
+                timer.close();
+            }
+        }
+        long began = environment.nanoTime();
+        while (!evicting().isEmpty()
+                && environment.nanoTime() - began < CLOSE_NANOS
+                && !Thread.currentThread().isInterrupted()) {
+            environment.park(POLL_NANOS);
+        }
+        List<String> left = evicting();
+        if (!left.isEmpty()) {
+            LOG.warn(
+                    "Evictions of the caches {} have not reached the other instances, which can return the old values"
+                            + " until they expire. Clear these caches, for example with DELETE /actuator/caches/NAME",
+                    left);
+        }
+    }
+
+    private List<String> evicting() {
+        return caches.stream()
+                .filter(cache -> cache.evictions().hasPending())
+                .map(SharedCache::getName)
+                .toList();
+    }
+}
