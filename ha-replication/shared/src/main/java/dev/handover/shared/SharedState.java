@@ -455,6 +455,19 @@ public final class SharedState {
     }
 
     /**
+     * Empties all maps and caches, also those with HTTP sessions, and sets all counters to 0, on all instances. For use
+     * between tests: the steps are not atomic, so a concurrent write may remain. Locks stay with their holders, and
+     * rate limits are not refilled.
+     */
+    public void clear() {
+        SharedContent all = calls.read(machine::content, SharedClient.UNLIMITED);
+        all.maps()
+                .forEach((map, entries) ->
+                        calls.submit(new Request.Atomic(new Batch(List.of(), List.of(new Batch.Clear(map))))));
+        all.counters().forEach((counter, value) -> calls.submit(new Request.Reset(counter, 0)));
+    }
+
+    /**
      * Returns what this state has now, according to this instance's copy, without a message. For operators and metrics:
      * names and sizes of the maps, counters, owners of locks, and limits.
      */

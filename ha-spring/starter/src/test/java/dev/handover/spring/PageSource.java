@@ -19,6 +19,7 @@ final class PageSource {
     private static final List<String> PAGES = List.of(
             "start/spring-boot.md",
             "guides/spring.md",
+            "guides/develop.md",
             "guides/jobs.md",
             "guides/rate-limits.md",
             "guides/sessions-and-caches.md");

@@ -15,7 +15,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.util.ClassUtils;
 
-/** The one dependency of docs/guides/spring.md gives a test its cluster, and brings no ZooKeeper. */
+/** The one dependency of docs/guides/develop.md gives a test its cluster, and brings no ZooKeeper. */
 @SpringBootTest
 @HandoverTest
 @DirtiesContext
@@ -23,7 +23,7 @@ import org.springframework.util.ClassUtils;
 class ClusterWithoutZooKeeperIT {
     @Test
     void shouldSurviveItsLeader(@Autowired HandoverCluster cluster, @Autowired SharedState shared) throws IOException {
-        assertThat(ProjectFiles.page("guides/spring.md")).contains("`dev.handover:ha-spring-boot-starter-test`");
+        assertThat(ProjectFiles.page("guides/develop.md")).contains("`dev.handover:ha-spring-boot-starter-test`");
         assertThat(ClassUtils.isPresent("org.apache.zookeeper.ZooKeeper", null)).isFalse();
         SharedMap<String, String> prices = shared.map("prices");
         prices.put("tea", "3.20");

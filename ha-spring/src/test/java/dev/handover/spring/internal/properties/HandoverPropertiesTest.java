@@ -243,7 +243,6 @@ class HandoverPropertiesTest {
         handover.transport.host            | ""             | is empty
         handover.transport.port            | 70000          | 70000 is no port
         handover.transport.advertised-port | 7101           | Set handover.transport.advertised-host
-        handover.transport.advertised-host | ""             | is empty
         handover.hand-over-timeout         | 0s             | PT0S is no time to wait
         handover.stop-delay                | -1s            | PT-1S is negative
         handover.job-grace-period          | 2d             | jobGracePeriod PT48H is not between
@@ -431,4 +430,10 @@ class HandoverPropertiesTest {
 
     @ImportAutoConfiguration(HandoverAutoConfiguration.class)
     static class Application {}
+
+    @Test
+    void shouldTakeAnEmptyAdvertisedHostAsNotSet() {
+        assertThat(new HandoverProperties.Transport(null, null, " ", null, null, null).advertisedHost())
+                .isNull();
+    }
 }

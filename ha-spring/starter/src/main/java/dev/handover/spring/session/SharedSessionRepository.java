@@ -5,6 +5,7 @@ import dev.handover.internal.Environment;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.typed.Codec;
 import dev.handover.shared.SharedState;
+import dev.handover.shared.internal.adapters.MockCheck;
 import dev.handover.shared.internal.adapters.SharedAccess;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -73,7 +74,7 @@ public final class SharedSessionRepository implements FindByIndexNameSessionRepo
      * @param attributes stores the value of each attribute; the same on all instances
      */
     public SharedSessionRepository(SharedState shared, Codec<Object> attributes) {
-        access = shared.internals();
+        access = MockCheck.requireReal(shared, "sessions").internals();
         ReplicatedLog log = access.log();
         environment = Environment.ofHolder(log);
         clock = new SessionClock(environment, log);

@@ -763,16 +763,11 @@ public record HandoverProperties(
             PropertyValues.checkSize("handover.transport.max-frame-size", maxFrameSize, Integer.MAX_VALUE, "16MB");
             host = PropertyValues.stripped(host);
             PropertyValues.checkHost("handover.transport.host", host);
+            advertisedHost = advertisedHost == null || advertisedHost.isBlank() ? null : advertisedHost;
             PropertyValues.checkHost("handover.transport.advertised-host", advertisedHost);
             PropertyValues.checkPort(
                     "handover.transport.port", PropertyValues.portNumber("handover.transport.port", port));
             PropertyValues.checkPort("handover.transport.advertised-port", advertisedPort);
-            if (advertisedHost != null && advertisedHost.isBlank()) {
-                throw new InvalidPropertyException(
-                        "handover.transport.advertised-host",
-                        "is empty",
-                        "Name where the other nodes dial this one, or leave the property out.");
-            }
             if (advertisedPort != null && advertisedHost == null) {
                 throw new InvalidPropertyException(
                         "handover.transport.advertised-port",
