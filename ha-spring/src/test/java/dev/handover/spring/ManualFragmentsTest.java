@@ -68,6 +68,7 @@ class ManualFragmentsTest {
             new Reader("SharedPageTest", "guides/spring.md", "interface Mailer"),
             new Reader("StartPageIT", "guides/develop.md", "@SpringBootTest\n@HandoverTest"),
             new Reader("DevelopPageTest", "guides/develop.md", "@SpringBootTest\nclass PricesTest"),
+            new Reader("TransactionsPageTest", "guides/develop.md", "@Component\nclass Accounts"),
             new Reader("TicketsPageIT", "guides/state-machines.md", ""),
             new Reader("SessionsPageIT", "guides/sessions-and-caches.md", "import "),
             new Reader("StateMachinesPageTest", "rules/state-machines.md", "import "),
