@@ -2,6 +2,7 @@ package dev.handover.replication.typed;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +92,15 @@ public interface Codec<T extends @Nullable Object> {
      */
     default Revision<T> revise(byte[] bytes, @Nullable T expected) throws IOException {
         return new Revision<>(decode(bytes), null);
+    }
+
+    /**
+     * Returns whether two encodings mean the same to this release. A node asks this about its command and the part that
+     * another release knows, see {@link #revise}. By default, both are decoded and encoded, and the bytes are compared,
+     * because {@code equals} may ignore fields. Override it if the bytes can differ, as by the order of a set.
+     */
+    default boolean readsAlike(byte[] first, byte[] second) throws IOException {
+        return Arrays.equals(encode(decode(first)).clone(), encode(decode(second)));
     }
 
     /**

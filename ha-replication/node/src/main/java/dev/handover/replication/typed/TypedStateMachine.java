@@ -8,7 +8,6 @@ import dev.handover.replication.internal.CrossCheck;
 import dev.handover.replication.internal.UndecodableCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -124,9 +123,7 @@ public abstract class TypedStateMachine<C, R extends @Nullable Object> implement
         C command = decode(cross == null ? payload : payload.clone());
         try {
             if (cross != null && cross.theirs != null) {
-                // The bytes are compared, because many classes have no equals, or one that compares only an id.
-                byte[] whole = commandCodec.encode(command).clone();
-                boolean isSame = Arrays.equals(whole, commandCodec.encode(decode(cross.theirs)));
+                boolean isSame = commandCodec.readsAlike(payload, cross.theirs);
                 cross.found(isSame ? null : "the sender reads it differently", null);
             } else if (cross != null) {
                 Codec.Revision<C> read = commandCodec.revise(payload, null);

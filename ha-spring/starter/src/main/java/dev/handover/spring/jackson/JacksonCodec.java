@@ -177,6 +177,12 @@ public final class JacksonCodec<T> implements Codec<T> {
                 found.names);
     }
 
+    /** Compares the two values field by field, and the elements of sets in any order. */
+    @Override
+    public boolean readsAlike(byte[] first, byte[] second) {
+        return formatOf(second).preserves(decode(first), second);
+    }
+
     private Revision<T> unchangeable(T value, Set<String> lost) {
         return new Revision<>(
                 value,

@@ -95,7 +95,8 @@ final class KeptFields {
         if (!next.lost.isEmpty()) {
             throw refusal(
                     next.lost,
-                    "Their object is gone, and a new one may be its copy. Hold objects that change in a map, or change the value");
+                    "Their object is gone, and a new one may be its copy. Hold objects that change in a map, or"
+                            + " change the value");
         }
         return write(writer, value, new HashMap<>(), (place, out) -> next.kept
                 .getOrDefault(place, Map.of())

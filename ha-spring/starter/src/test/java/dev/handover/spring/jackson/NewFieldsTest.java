@@ -23,6 +23,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -51,6 +54,10 @@ class NewFieldsTest {
     record PlainCart(Map<String, List<Plain>> lines) {}
 
     record DiscountedCart(Map<String, List<Discounted>> lines) {}
+
+    record PlainSet(Set<Plain> lines) {}
+
+    record DiscountedSet(Set<Discounted> lines) {}
 
     record Required(int price, String currency) {
         Required {
@@ -135,6 +142,14 @@ class NewFieldsTest {
                 Map.of("gifts", List.of(new Discounted(1, 0, null), new Discounted(2, discount, null))));
     }
 
+    /** The new fields change the hashes, so each release has its own order. */
+    private static DiscountedSet set(int discount) {
+        return new DiscountedSet(new Random(1)
+                .ints(40, 0, 10_000)
+                .mapToObj(price -> new Discounted(price, discount, null))
+                .collect(Collectors.toSet()));
+    }
+
     static Stream<Arguments> changes() {
         Discounted usual = new Discounted(100, 0, null);
         return Stream.of(
@@ -142,6 +157,7 @@ class NewFieldsTest {
                 Arguments.of(Indifferent.class, usual, new Discounted(100, 0, ""), "code"),
                 Arguments.of(Flat.class, usual, new Discounted(100, 30, null), "discount"),
                 Arguments.of(PlainCart.class, cart(0), cart(30), "discount"),
+                Arguments.of(PlainSet.class, set(0), set(30), "discount"),
                 Arguments.of(Plain.class, Split.into(1), Split.into(0), "parts"));
     }
 
