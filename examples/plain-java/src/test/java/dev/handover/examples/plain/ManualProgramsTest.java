@@ -73,11 +73,16 @@ class ManualProgramsTest {
         String older =
                 """
                 public class Older {
-                    public record Line(int count) {}
+                    public record Line(int count) {
+                        public boolean isEmpty() {
+                            return count == 0;
+                        }
+                    }
 
                     public static void main(String[] args) {
                         Json<Line[]> codec = new Json<>(Line[].class);
-                        System.out.println(codec.revise("[{\\"count\\":1}]".getBytes(), null).encoder());
+                        Json<Line> own = new Json<>(Line.class);
+                        System.out.println("encoder " + own.revise(own.encode(new Line(1)), null).encoder());
                         var newer = codec.revise("[{\\"count\\":2,\\"engraving\\":1}]".getBytes(), null);
                         System.out.println(newer.value()[0]);
                         newer.encoder().apply(newer.value());
@@ -88,7 +93,7 @@ class ManualProgramsTest {
         String classPath = classes + File.pathSeparator + System.getProperty("java.class.path");
 
         assertThat(Program.java("-cp", classPath, "Older").in(classes).run().output())
-                .containsSubsequence("null", "Line[count=2]", "would erase the field engraving");
+                .containsSubsequence("encoder null", "Line[count=2]", "would erase the field engraving");
     }
 
     static List<Listing> programs() throws IOException {
