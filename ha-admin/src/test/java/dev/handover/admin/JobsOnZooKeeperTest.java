@@ -9,6 +9,7 @@ import dev.handover.election.zookeeper.ZooKeeperConfigurationStore;
 import dev.handover.leadership.Leadership;
 import dev.handover.replication.HaNode;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
@@ -83,7 +84,10 @@ class JobsOnZooKeeperTest extends JobsContract {
 
     @Test
     void shouldNotElectASecondLeaderUnderTheApplicationsName() {
-        path = store -> store;
+        path = store -> {
+            store.internals().application = List.of("shop"); // Spring's default cluster
+            return store;
+        };
         cluster = "default";
         HaNode old = leading();
 
