@@ -29,7 +29,7 @@ final class Callers {
 
     /** Uses each key once, on all threads. */
     void forEachKey(KeyUse use) throws InterruptedException, ExecutionException {
-        all(Workload.KEYS.stream()
+        all(Workload.VALUES.keys().stream()
                 .<Callable<String>>map(key -> () -> {
                     use.accept(key);
                     return key;

@@ -23,7 +23,7 @@ final class GapWriter {
     static void putUntilDone(Store store, String key) throws InterruptedException {
         for (boolean first = true; ; first = false) {
             try {
-                store.put(key, Workload.VALUE);
+                store.put(key, Workload.anyValue());
                 return;
             } catch (RuntimeException e) {
                 if (first) {

@@ -160,8 +160,8 @@ public final class StateBenchmark {
         List<String> lines = new ArrayList<>();
         lines.add("Each of " + options.instances() + " instances has the given number of threads, which make one"
                 + " blocking call after the other."
-                + " `put` and `get` choose among " + Workload.KEYS.size() + " keys with values of "
-                + Workload.VALUE.length() + " bytes. `get` is the strongest read that a system has.");
+                + " `put` and `get` choose among " + Values.count(options.valueBytes()) + " keys with values of "
+                + options.valueBytes() + " bytes. `get` is the strongest read that a system has.");
         lines.add("All instances: `" + String.join(" ", options.jvm()) + "`.");
         turns.forEach(deployment -> lines.add(deployment.description()));
         report.list("Settings", lines);

@@ -15,6 +15,7 @@ record StateOptions(
         List<Product> products,
         List<Work> rows,
         Schedule schedule,
+        int valueBytes,
         int instances,
         int kills,
         int residentMiB,
@@ -33,6 +34,7 @@ record StateOptions(
                                and memory, durable-floor, standbys, leases, redis, and earlier with -Dearlier=JAR
               --work a,b       of put, counter, get, mixed, compute, lock, lock-own       (these)
                                and get-local, compute-own, put-large
+              --value n        bytes of JSON in each value of put, get and mixed          (100)
               --instances n    of each system; disks, leases and cp need three            (3)
               --threads n,m    in each instance                                           (1,16)
               --first n        seconds that are measured right after the start            (10)
@@ -58,6 +60,7 @@ record StateOptions(
     static StateOptions parse(List<String> arguments) {
         CommandLine line = new CommandLine(arguments);
         List<Integer> threads = line.numbers("--threads", "1,16", 1, 1024);
+        int valueBytes = line.number("--value", Values.DEFAULT_BYTES, 2, 1_000_000);
         StateOptions options = new StateOptions(
                 line.list("--systems", "disposable,disks,cp,imap,floor,redis-memory,table").stream()
                         .map(Product::named)
@@ -67,15 +70,24 @@ record StateOptions(
                         .flatMap(workload -> threads.stream().map(count -> new Work(workload, count)))
                         .toList(),
                 Schedule.parse(line, 180, 3),
+                valueBytes,
                 line.number("--instances", Place.MEMBERS, 1, 16),
                 line.number("--kills", 3, 0, 1000),
                 line.number("--resident", 400, 0, 1 << 20),
                 line.number("--idle", 20, 0, 3600),
                 line.number("--first", 10, 0, 120),
-                Stream.concat(JVM.stream(), line.words("--jvm", "").stream()).toList(),
+                Stream.of(JVM, List.of("-D" + Values.PROPERTY + "=" + valueBytes), line.words("--jvm", ""))
+                        .flatMap(List::stream)
+                        .toList(),
                 line.pairs("--setting"),
                 Path.of(line.text("--directory", "target/state")));
         line.checkAllTaken();
+        if (valueBytes != Values.DEFAULT_BYTES
+                && Stream.of(Product.EARLIER, Product.FLOOR, Product.DURABLE_FLOOR)
+                        .anyMatch(options.products::contains)) {
+            throw new IllegalArgumentException("--value " + valueBytes
+                    + " does not work with earlier, floor and durable-floor; leave these out of --systems");
+        }
         if (options.instances != Place.MEMBERS
                 && Stream.of(Product.DISKS, Product.LEASES, Product.CP).anyMatch(options.products::contains)) {
             throw new IllegalArgumentException("--instances " + options.instances

@@ -6,7 +6,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** What each thread calls again and again. */
@@ -22,9 +21,7 @@ enum Workload {
     COMPUTE_OWN("compute-own", "compute on a key for each thread"),
     LOCK_OWN("lock-own", "a lock for each thread");
 
-    static final List<String> KEYS =
-            IntStream.range(0, 1000).mapToObj(i -> "key" + i).toList();
-    static final String VALUE = "v".repeat(100);
+    static final Values VALUES = Values.of(Integer.getInteger(Values.PROPERTY, Values.DEFAULT_BYTES));
     static final String HOT_KEY = "hot";
 
     private final String option;
@@ -57,7 +54,7 @@ enum Workload {
         String ownKey = "own" + thread;
         String ownLock = "lock" + thread;
         return switch (this) {
-            case PUT -> () -> store.put(anyKey(), VALUE);
+            case PUT -> () -> store.put(anyKey(), anyValue());
             case PUT_LARGE -> {
                 String large = largeValue();
                 yield () -> store.put("large" + thread, large);
@@ -67,7 +64,7 @@ enum Workload {
             case MIXED ->
                 () -> {
                     if (ThreadLocalRandom.current().nextInt(10) == 0) {
-                        store.put(anyKey(), VALUE);
+                        store.put(anyKey(), anyValue());
                     } else {
                         check(store.get(anyKey()));
                     }
@@ -81,7 +78,15 @@ enum Workload {
     }
 
     static String anyKey() {
-        return KEYS.get(ThreadLocalRandom.current().nextInt(KEYS.size()));
+        return any(VALUES.keys());
+    }
+
+    static String anyValue() {
+        return any(VALUES.texts());
+    }
+
+    private static String any(List<String> all) {
+        return all.get(ThreadLocalRandom.current().nextInt(all.size()));
     }
 
     /** Random, so that no system gains much from compression. */

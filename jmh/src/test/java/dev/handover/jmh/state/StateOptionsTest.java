@@ -24,6 +24,18 @@ class StateOptionsTest {
     }
 
     @Test
+    void shouldGiveTheInstancesValuesOfTheChosenSize() {
+        assertThat(parse("--value 100000 --systems table").jvm()).contains("-Dvalue.bytes=100000");
+        assertThat(Values.of(100_000).texts())
+                .hasSize(200)
+                .doesNotHaveDuplicates()
+                .allMatch(text -> text.length() == 100_000);
+        assertThat(Values.of(2).texts()).containsOnly("[]");
+        assertThatThrownBy(() -> parse("--value 2000000")).hasMessageContaining("--value '2000000' is no number in");
+        assertThatThrownBy(() -> parse("--value 500 --systems earlier")).hasMessageContaining("earlier");
+    }
+
+    @Test
     void shouldAllowALoneInstanceOnlyWhereItCanWork() {
         assertThat(parse("--instances 1 --kills 0 --systems disposable,table").instances())
                 .isOne();
