@@ -32,6 +32,7 @@ import dev.handover.replication.internal.state.SnapshotQuestion;
 import dev.handover.replication.internal.status.StatusBoard;
 import dev.handover.replication.internal.threads.Answer;
 import dev.handover.replication.internal.threads.Delivery;
+import dev.handover.replication.internal.threads.StageThreads;
 import dev.handover.replication.protocol.internal.LogEntry;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -106,7 +107,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
     }
 
     @Override
-    public Executor stageThreads() {
+    public StageThreads stageThreads() {
         return node.applier().deliveries().threads();
     }
 

@@ -30,12 +30,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** The application's stages run on threads of their own, where they may block. */
@@ -221,9 +224,7 @@ class StagesTest {
         logger.addAppender(lines);
         try {
             List<CompletableFuture<Void>> all = beforeAnswers(() -> IntStream.range(0, 300)
-                    .mapToObj(i -> log.read(Consistency.LOCAL, () -> 1).thenRun(() -> applier()
-                            .environment()
-                            .join(log.submit(bytes("a")).runAfterBoth(log.submit(bytes("b")), () -> {}))))
+                    .mapToObj(i -> log.read(Consistency.LOCAL, () -> 1).thenRun(i < 299 ? go::pass : go::open))
                     .toList());
             Await.until("all end", Duration.ofSeconds(3), () -> all.stream().allMatch(CompletableFuture::isDone));
             all.forEach(CompletableFuture::join);
@@ -245,6 +246,47 @@ class StagesTest {
                 .hasMessageContaining("stages block");
         go.open();
         Await.until("accepted", () -> !log.submit(bytes("x")).isCompletedExceptionally());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 30})
+    void shouldEndOtherCallsInTimeBesideAStreamOfSlowStages(int callsInTenMillis) {
+        AtomicLong longestMillis = new AtomicLong();
+        List<CompletableFuture<?>> others = new ArrayList<>();
+        for (int turn = 0; turn < 2400 / callsInTenMillis + 100; turn++) {
+            long began = millis();
+            others.add(beforeAnswers(() -> {
+                for (int i = 0; i < callsInTenMillis; i++) {
+                    log.read(Consistency.LOCAL, () -> 1).thenRun(() -> park(3000));
+                }
+                return log.read(Consistency.LOCAL, () -> 1)
+                        .handle((any, refusal) -> longestMillis.accumulateAndGet(millis() - began, Math::max));
+            }));
+            park(10);
+        }
+        others.forEach(CompletableFuture::join);
+        assertThat(longestMillis).hasValueLessThan(callsInTenMillis == 3 ? 2500 : 5000);
+    }
+
+    @Test
+    void shouldNotHoldAFutureBehindAllStagesOfAnotherThread() {
+        Latch submitted = new Latch();
+        CompletableFuture<Long> other = beforeAnswers(() -> {
+            applier().deliveries().threads().execute(() -> {
+                for (int i = 0; i < 3000; i++) {
+                    log.read(Consistency.LOCAL, () -> 1).thenRun(go::pass);
+                }
+                submitted.open();
+            });
+            submitted.pass();
+            long began = millis();
+            return log.submit(bytes("x")).thenApply(any -> millis() - began);
+        });
+        assertThat(other.join()).isLessThan(1500);
+    }
+
+    private void park(long millis) {
+        applier().environment().park(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
     @Test

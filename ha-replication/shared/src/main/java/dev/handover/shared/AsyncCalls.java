@@ -69,7 +69,7 @@ final class AsyncCalls {
     private final Environment environment;
     private final SharedClient calls;
     private final KeyOrder order = new KeyOrder();
-    private final Executor threads;
+    private final StageThreads threads;
     private final Executor waitingThreads;
     // Guarded by this object.
     private int pendingCalls;
@@ -142,6 +142,10 @@ final class AsyncCalls {
     }
 
     private void admit(long bytes) {
+        if (threads.isOverloaded()) {
+            throw new OverloadedException("group " + calls.log().group() + ": stages block the threads that complete"
+                    + " futures; nothing has changed. Move slow stages to an executor of your own");
+        }
         synchronized (this) {
             if (pendingCalls < MAX_CALLS && (bytes == 0 || pendingBytes < MAX_BYTES)) {
                 pendingCalls++;
@@ -166,6 +170,7 @@ final class AsyncCalls {
 
     private final class Call<A extends @Nullable Object, T extends @Nullable Object> implements Progress {
         final Operation<A, T> operation;
+        private final Thread caller = Thread.currentThread();
         private final CompletableFuture<T> result;
         private final CompletableFuture<Boolean> started = new CompletableFuture<>();
         /** False if the time has ended first. Not the same as the result, which the application may cancel. */
@@ -220,7 +225,7 @@ final class AsyncCalls {
                     .completeOnTimeout(started, false, nanos, TimeUnit.NANOSECONDS)
                     .thenAccept(hasStarted -> {
                         if (!hasStarted && order.withdraw(own)) {
-                            threads.execute(() -> deliver(CompletableFuture.failedFuture(notStarted(key))));
+                            threads.execute(caller, () -> deliver(CompletableFuture.failedFuture(notStarted(key))));
                         }
                     });
         }
@@ -236,7 +241,7 @@ final class AsyncCalls {
                 if (ticket != null) {
                     order.leave(ticket);
                 }
-                threads.execute(() -> deliver(outcome));
+                threads.execute(caller, () -> deliver(outcome));
             });
         }
 

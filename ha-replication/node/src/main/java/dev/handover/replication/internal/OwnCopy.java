@@ -1,7 +1,7 @@
 package dev.handover.replication.internal;
 
+import dev.handover.replication.internal.threads.StageThreads;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.IntConsumer;
 
 /** Linearizable reads of a state that any thread may read, such as that of shared state. Any thread. */
@@ -36,5 +36,5 @@ public interface OwnCopy {
     <T> T direct(Class<T> type);
 
     /** Returns the threads on which the node completes the application's futures. */
-    Executor stageThreads();
+    StageThreads stageThreads();
 }

@@ -73,6 +73,7 @@ public final class Delivery<T> extends Answer<T> implements Runnable {
         }
     }
 
+    private final Thread caller = Thread.currentThread();
     private final Route route;
     private final CompletableFuture<T> original;
     /** The future to which {@link #then} has added a stage; null in the copy of a direct future. */
@@ -121,7 +122,7 @@ public final class Delivery<T> extends Answer<T> implements Runnable {
         if (isOpen && route.lane != null) {
             route.lane.execute(this, offer);
         } else if (isOpen && !offer.getAsBoolean()) {
-            route.threads.execute(this);
+            route.threads.execute(caller, this);
         }
         if (waiter != null) {
             waiter.complete(false);

@@ -24,7 +24,7 @@ import org.slf4j.event.Level;
  * are needed, and end after a second without work. Any thread.
  */
 public final class StageThreads implements Executor {
-    /** Usual limit of threads. It grows by this number for each second in which all of them are blocked. */
+    /** Usual limit of threads. It grows by this number for each second in which tasks wait for one. */
     public static final int MAX = 256;
 
     private static final Logger LOG = Loggers.of(StageThreads.class);
@@ -37,7 +37,7 @@ public final class StageThreads implements Executor {
     private final String name;
     private final BooleanSupplier flushesLater;
     // Guarded by this, like the fields of runners and lanes.
-    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final TaskTurns tasks = new TaskTurns();
     private final Set<Runner> runners = new LinkedHashSet<>();
     /** The runners without a task, the most recent first. */
     private final Deque<Runner> idle = new ArrayDeque<>();
@@ -54,10 +54,13 @@ public final class StageThreads implements Executor {
 
     private long dueNanos;
     private int limit = MAX;
-    /** The last time at which a task has begun, or none was waiting. */
+    /** The last time at which the limit was raised, or no task was waiting. */
     private long advancedNanos;
 
+    private long begunAtCheck;
     private volatile int busy;
+    /** Whether new tasks would wait for seconds, at the speed between the last two checks. */
+    private volatile boolean lags;
 
     /** @param flushesLater returns whether the calling thread adds a batch of tasks, and then calls {@link #flush} */
     public StageThreads(Environment environment, String name, BooleanSupplier flushesLater) {
@@ -68,8 +71,13 @@ public final class StageThreads implements Executor {
     }
 
     @Override
-    public synchronized void execute(Runnable task) {
-        tasks.add(task);
+    public void execute(Runnable task) {
+        execute(this, task);
+    }
+
+    /** @param origin usually the thread that has made the call. The tasks of different origins take turns */
+    public synchronized void execute(Object origin, Runnable task) {
+        tasks.add(origin, task);
         if (!flushesLater.getAsBoolean()) {
             flush();
         }
@@ -105,6 +113,8 @@ public final class StageThreads implements Executor {
     public synchronized void check() {
         long now = environment.nanoTime();
         busy = runners.size() - idle.size();
+        lags = busy >= MAX && tasks.size() > 2 * MAX + (begun - begunAtCheck) * (STALL_NANOS / CHECK_NANOS);
+        begunAtCheck = begun;
         if (tasks.isEmpty()) {
             advancedNanos = now;
             limit = Math.max(MAX, runners.size());
@@ -123,9 +133,13 @@ public final class StageThreads implements Executor {
         flush();
     }
 
-    /** Returns whether so many threads were busy at the last check that new calls must be refused. */
+    /** Returns whether a call of this thread must be refused: far too many threads are busy, or its tasks lag. */
     public boolean isOverloaded() {
-        return busy >= 4 * MAX;
+        return busy >= 4 * MAX || (lags && hasTasksOf(Thread.currentThread()));
+    }
+
+    private synchronized boolean hasTasksOf(Object origin) {
+        return tasks.has(origin);
     }
 
     /** Returns whether the caller is one of these threads. */
@@ -223,7 +237,7 @@ public final class StageThreads implements Executor {
                 }
                 Runnable task = tasks.remove();
                 hasTask = true;
-                workedNanos = advancedNanos = now;
+                workedNanos = now;
                 due = wasIdle ? 0 : due;
                 begun++;
                 flush();
@@ -337,7 +351,7 @@ public final class StageThreads implements Executor {
             Object next = new Object();
             owner = next;
             busyLanes.add(this);
-            StageThreads.this.execute(() -> {
+            StageThreads.this.execute(this, () -> {
                 for (Runnable task = next(next); task != null; task = next(next)) {
                     run(task);
                 }
