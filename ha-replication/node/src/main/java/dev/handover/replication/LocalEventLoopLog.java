@@ -17,7 +17,7 @@ final class LocalEventLoopLog implements EventLoopLog {
 
     @Override
     public CompletableFuture<byte[]> submit(byte[] command) {
-        return log.submit(command, session, false);
+        return log.submit(command, session, false, null);
     }
 
     @Override

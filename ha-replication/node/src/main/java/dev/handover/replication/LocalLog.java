@@ -132,11 +132,14 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
 
     @Override
     public CompletableFuture<byte[]> submit(byte[] command) {
-        return deliver(submit(command, calls.commands().own(), false));
+        return deliver(submit(command, calls.commands().own(), false, null));
     }
 
-    /** @param blocks whether the calling thread only waits for the future, and gives the array away */
-    CompletableFuture<byte[]> submit(byte[] command, CallerSession session, boolean blocks) {
+    /**
+     * @param blocks whether the calling thread only waits for the future, and gives the array away
+     * @param order see {@link Submission#order}
+     */
+    CompletableFuture<byte[]> submit(byte[] command, CallerSession session, boolean blocks, @Nullable Object order) {
         EventLoopPort port = session.port;
         Submission.Future future = new Submission.Future(port == null ? node.applier() : port);
         HandoverException refusal =
@@ -145,6 +148,7 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
             Submission submission = newSubmission(session, future);
             submission.payload(blocks ? command : Copies.of(command));
             submission.blocks = blocks;
+            submission.order = order;
             refusal = post(submission);
         }
         if (refusal != null) {
@@ -171,8 +175,8 @@ final class LocalLog implements ReplicatedLog, Environment.Holder, SharedStateLe
         }
     }
 
-    void stopWaiting(CallerSession session) {
-        node.loop().run(session::stopWaiting);
+    void stopWaiting(CallerSession session, Object future) {
+        node.loop().run(() -> calls.commands().stopWaiting(session, future));
     }
 
     /** Does the same as {@link #enter} if the state machine accepts the command. */

@@ -24,17 +24,22 @@ final class LocalSession implements Session, BlockingSession {
 
     @Override
     public CompletableFuture<byte[]> submit(byte[] command) {
-        return closed.get() ? refused() : deliver(log.submit(command, session, false));
+        return submitInOrderOf(session, command);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> submitInOrderOf(@Nullable Object key, byte[] command) {
+        return closed.get() ? refused() : deliver(log.submit(command, session, false, key));
     }
 
     @Override
     public CompletableFuture<byte[]> submitBlocking(byte[] command) {
-        return closed.get() ? refused() : log.submit(command, session, true);
+        return closed.get() ? refused() : log.submit(command, session, true, null);
     }
 
     @Override
-    public void stopWaiting() {
-        log.stopWaiting(session);
+    public void stopWaiting(CompletableFuture<?> answer) {
+        log.stopWaiting(session, answer);
     }
 
     @Override

@@ -3,8 +3,10 @@ package dev.handover.replication;
 import static dev.handover.replication.TestCluster.bytes;
 import static dev.handover.replication.TestCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.handover.Await;
+import dev.handover.OverloadedException;
 import dev.handover.replication.TestCluster.Running;
 import dev.handover.replication.internal.BlockingSession;
 import dev.handover.replication.protocol.internal.Message;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,7 +86,7 @@ class BlockingCallersTest {
     void shouldKeepTheOrderAfterACallerHasStoppedWaiting() throws Exception {
         CompletableFuture<byte[]> lost = sent(blocking.submitBlocking(bytes("lost")), "lost");
         pass(500);
-        blocking.stopWaiting();
+        blocking.stopWaiting(lost);
         assertWaitsFor(lost, blocking.submitBlocking(bytes("next")));
     }
 
@@ -99,6 +102,54 @@ class BlockingCallersTest {
         CompletableFuture<byte[]> lost = sent(blocking.submitBlocking(bytes("lost")), "lost");
         pass(500);
         assertWaitsFor(lost, session.submit(bytes("next")));
+    }
+
+    private static byte[] large(String start) {
+        return bytes(start + " ".repeat(400_000));
+    }
+
+    /** Returns a command that leaves no room for another large one in the next second. */
+    private CompletableFuture<byte[]> fillWindow() throws InterruptedException {
+        CompletableFuture<byte[]> lost = blocking.submitBlocking(large("lost"));
+        pass(1000);
+        forwarded.clear();
+        return lost;
+    }
+
+    private CompletableFuture<byte[]> onOtherThread(Supplier<CompletableFuture<byte[]>> call) {
+        CompletableFuture<CompletableFuture<byte[]>> made = cluster.environment.newFuture();
+        cluster.environment.newThread("other", () -> made.complete(call.get())).start();
+        return made.join();
+    }
+
+    @Test
+    void shouldLetOnlyCommandsOfOtherThreadsAndKeysOvertakeAQueuedOne() throws Exception {
+        CompletableFuture<byte[]> lost = fillWindow();
+        blocking.submitInOrderOf("key", large("queued"));
+        CompletableFuture<byte[]> ofThread = blocking.submitBlocking(bytes("thread"));
+        onOtherThread(() -> blocking.submitBlocking(bytes("other"))).get();
+        CompletableFuture<byte[]> ofKey = onOtherThread(() -> blocking.submitInOrderOf("key", bytes("key")));
+        assertThat(lost).isNotDone();
+        ofThread.get();
+        ofKey.get();
+        assertThat(forwarded.stream().map(String::strip).toList()).hasSize(4).startsWith("other", "queued");
+    }
+
+    @Test
+    void shouldLetNothingOvertakeAQueuedCommandOfTheSession() throws Exception {
+        fillWindow();
+        CompletableFuture<byte[]> queued = session.submit(large("queued"));
+        assertWaitsFor(queued, onOtherThread(() -> blocking.submitBlocking(bytes("next"))));
+    }
+
+    @Test
+    void shouldWithdrawAQueuedCommandWhoseCallerHasStoppedWaiting() throws Exception {
+        fillWindow();
+        CompletableFuture<byte[]> queued = blocking.submitBlocking(large("queued"));
+        blocking.stopWaiting(queued);
+        assertThatThrownBy(queued::get).hasCauseInstanceOf(OverloadedException.class);
+        session.submit(bytes("next")).get();
+        assertThat(forwarded).containsExactly("next");
     }
 
     @Test

@@ -26,6 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -200,12 +201,16 @@ final class SharedClient {
         return session().thenCompose(open -> send(open, request));
     }
 
-    private CompletableFuture<byte[]> send(Session open, Request plain) {
+    private CompletableFuture<byte[]> send(Session open, Request request) {
+        return send(request, open::submit);
+    }
+
+    private CompletableFuture<byte[]> send(Request plain, Function<byte[], CompletableFuture<byte[]>> submit) {
         Request request = cacheSizes.attach(plain);
         byte[] command = request.toBytes();
         return request.needsLevel()
-                ? gate.open(request).thenCompose(reached -> open.submit(command))
-                : open.submit(command);
+                ? gate.open(request).thenCompose(reached -> submit.apply(command))
+                : submit.apply(command);
     }
 
     /**
@@ -221,7 +226,7 @@ final class SharedClient {
     void stopWaiting(CompletableFuture<?> answer) {
         BlockingSession blocking = blockingSession();
         if (blocking != null && !answer.isDone()) {
-            blocking.stopWaiting();
+            blocking.stopWaiting(answer);
         }
     }
 
@@ -314,7 +319,7 @@ final class SharedClient {
             return answered(open, await(answer, nanosLeft, true));
         } finally {
             if (!answer.isDone()) {
-                blocking.stopWaiting();
+                blocking.stopWaiting(answer);
             }
         }
     }
@@ -447,7 +452,13 @@ final class SharedClient {
         if (reserve.isKept() && reserve.refuses(request, request.toBytes().length, machine.content())) {
             return CompletableFuture.failedFuture(fullBesidesReserve());
         }
-        return session().thenCompose(open -> send(open, request).thenApply(answer -> answered(open, answer)));
+        Request.Key key = request instanceof Request.Set set ? new Request.Key(set.map(), set.key()) : null;
+        return session().thenCompose(open -> send(
+                        request,
+                        command -> open instanceof BlockingSession own
+                                ? own.submitInOrderOf(key, command)
+                                : open.submit(command))
+                .thenApply(answer -> answered(open, answer)));
     }
 
     /** Does the same as {@link #readEntries}, for a caller that has waited for {@link #openedLater}. */

@@ -1,6 +1,7 @@
 package dev.handover.replication.internal;
 
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A session for threads that block until their commands are answered. Such commands need no order among each other,
@@ -13,6 +14,12 @@ public interface BlockingSession {
      */
     CompletableFuture<byte[]> submitBlocking(byte[] command);
 
-    /** Keeps later commands from taking effect before those that are in progress. */
-    void stopWaiting();
+    /** Keeps later commands from taking effect before the command of this future, which may be withdrawn. */
+    void stopWaiting(CompletableFuture<?> answer);
+
+    /**
+     * Submits a command whose caller does not block. Commands of other threads may overtake it while the group is
+     * overloaded, unless they have an equal key.
+     */
+    CompletableFuture<byte[]> submitInOrderOf(@Nullable Object key, byte[] command);
 }

@@ -208,6 +208,7 @@ public final class Beats {
 
     /** Part of a long message has arrived, which delays the beats behind it. */
     public void receiving(NodeId from, long now) {
+        detector.carriesLongMessage(from, now);
         Peer peer = peers.get(from);
         if (peer != null) {
             peer.heardNanos = now;

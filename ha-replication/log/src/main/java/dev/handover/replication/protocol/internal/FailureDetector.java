@@ -15,6 +15,9 @@ import java.util.TreeMap;
  * <p>Only suspicions depend on this class. No lease does. Not thread-safe.
  */
 public final class FailureDetector {
+    /** On a narrow link, heartbeats wait for so long behind this many bytes that they are missed. */
+    static final int LONG_MESSAGE_BYTES = 128 << 10;
+
     /** A harmless delay explains this multiple of silence, because the next delay may be longer. */
     private static final int MARGIN = 4;
 
@@ -48,6 +51,7 @@ public final class FailureDetector {
     private final class Peer {
         final Delays delays = new Delays();
         long heardNanos;
+        long busyUntilNanos = Long.MIN_VALUE;
         long awaitedSinceNanos = NOT_AWAITED;
     }
 
@@ -90,6 +94,20 @@ public final class FailureDetector {
             peer.awaitedSinceNanos = NOT_AWAITED;
         }
         peer.heardNanos = now;
+    }
+
+    /** Notes that a long message travels to or from the peer, so that the messages of all groups wait behind it. */
+    void carriesLongMessage(NodeId node, long now) {
+        Peer peer = peers.get(node);
+        if (peer != null) {
+            peer.busyUntilNanos = now + 3 * timeoutNanos;
+        }
+    }
+
+    /** Returns whether a long message may explain the silence of the peer. */
+    boolean isLinkBusy(NodeId node, long now) {
+        Peer peer = peers.get(node);
+        return peer != null && now < peer.busyUntilNanos;
     }
 
     /** Forgets the peer, because its next connection may come from another process. */

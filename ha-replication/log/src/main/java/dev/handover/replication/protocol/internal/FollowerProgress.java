@@ -6,9 +6,10 @@ import java.util.Deque;
 
 /** What a leader knows about another replica in the current epoch. */
 final class FollowerProgress {
-    private record InFlight(long lastIndex, long bytes) {}
+    private record InFlight(long lastIndex, long bytes, long sentNanos) {}
 
     final ReplicaId id;
+    final SendWindow window = new SendWindow();
     private final Deque<InFlight> inFlight = new ArrayDeque<>();
     /**
      * Up to this index the replica's log is durable and equal to the leader's, as acknowledged in the current epoch.
@@ -194,13 +195,17 @@ final class FollowerProgress {
     }
 
     void forgetInFlight() {
+        for (InFlight message : inFlight) {
+            window.abandoned(message.bytes);
+        }
         inFlight.clear();
         inFlightBytes = 0;
         sentFrom = 0;
     }
 
-    void sent(long lastIndex, long bytes) {
-        inFlight.add(new InFlight(lastIndex, bytes));
+    void sent(long lastIndex, long bytes, long now) {
+        inFlight.add(new InFlight(lastIndex, bytes, now));
+        window.sent(bytes);
         inFlightBytes += bytes;
     }
 
@@ -211,7 +216,9 @@ final class FollowerProgress {
         }
         next = Math.max(next, match + 1);
         while (!inFlight.isEmpty() && inFlight.getFirst().lastIndex <= match) {
-            inFlightBytes -= inFlight.removeFirst().bytes;
+            InFlight message = inFlight.removeFirst();
+            inFlightBytes -= message.bytes;
+            window.answered(message.bytes, message.sentNanos, now);
         }
         boolean first = caughtUpTarget < 0;
         if (!first && match >= caughtUpTarget || first && match >= lastIndex) {

@@ -114,11 +114,9 @@ final class InSyncPolicy {
     private long maxStallNanos(FollowerProgress follower) {
         NodeId node = follower.id.node();
         int timeouts = losesLinks ? 2 : inMinority ? 1 : 0;
-        return timeouts == 0
-                ? state.maxStallNanos(node)
-                : state.options.maxStallNanos()
-                        + state.graceNanos(node)
-                        + timeouts * state.options.failureTimeoutNanos();
+        long cutOffNanos =
+                state.options.maxStallNanos() + state.graceNanos(node) + timeouts * state.options.failureTimeoutNanos();
+        return Math.max(state.maxStallNanos(node), timeouts == 0 ? 0 : cutOffNanos);
     }
 
     /** R34: returns the failure timeout that applies to this replica now. */

@@ -137,7 +137,8 @@ final class LogShipping {
         while (!follower.probing
                 && follower.fetchId == 0
                 && follower.next <= state.log.lastIndex()
-                && follower.inFlightBytes < state.options.maxInFlightBytes()) {
+                && follower.inFlightBytes < state.options.maxInFlightBytes()
+                && follower.window.hasRoomFor(state.options.maxAppendBytes(), state.now)) { // R35
             List<LogEntry> entries =
                     state.log.entries(follower.next, state.log.lastIndex(), state.options.maxAppendBytes());
             if (entries.isEmpty()) {
@@ -159,7 +160,10 @@ final class LogShipping {
         follower.busyNanos = state.now;
         follower.sentFrom = follower.sentFrom == 0 ? follower.next : follower.sentFrom;
         follower.next += entries.size();
-        follower.sent(follower.next - 1, bytes);
+        follower.sent(follower.next - 1, bytes, state.now);
+        if (follower.inFlightBytes > FailureDetector.LONG_MESSAGE_BYTES) {
+            state.detector.carriesLongMessage(follower.id.node(), state.now);
+        }
     }
 
     private void send(FollowerProgress follower, List<LogEntry> entries) {
@@ -259,6 +263,7 @@ final class LogShipping {
     /** There is a new connection. Everything that was in transit on the previous one is lost. */
     void connected(FollowerProgress follower) {
         follower.fetchId = 0;
+        follower.window.restart();
         follower.next = follower.match > 0 ? follower.match + 1 : follower.next;
         probe(follower);
     }

@@ -6,6 +6,30 @@ import java.util.UUID;
 
 /** A message between replicas of one group. The sender's identity is sent beside it. */
 public sealed interface Message {
+    /** Returns the approximate size of the entries, commands or answers in this message. */
+    default long contentBytes() {
+        int overhead = 64;
+        long bytes = 0;
+        if (this instanceof Append append) {
+            for (LogEntry entry : append.entries()) {
+                bytes += entry.size();
+            }
+        } else if (this instanceof Promise promise) {
+            for (LogEntry entry : promise.entries()) {
+                bytes += entry.size();
+            }
+        } else if (this instanceof Forward forward) {
+            for (Proposal proposal : forward.proposals()) {
+                bytes += overhead + proposal.payload().length;
+            }
+        } else if (this instanceof Replies replies) {
+            for (Reply reply : replies.replies()) {
+                bytes += overhead + reply.result().length;
+            }
+        }
+        return bytes;
+    }
+
     /** A message that {@link ReplicaProtocol} sends and receives. All others are exchanged between shells. */
     sealed interface OfCore extends Message {}
 

@@ -136,14 +136,18 @@ final class ReplicaState {
 
     /** R34: returns how much longer than usual this replica waits for that node, because one of the two is slow. */
     long graceNanos(NodeId peer) {
-        long grace = detector.graceNanos(peer, now);
+        return withinPledge(detector.graceNanos(peer, now));
+    }
+
+    private long withinPledge(long grace) {
         // R32: a silent member must be removed long before its pledge ends, or the job would be interrupted
         return pledges.patienceNanos() > 0 ? Math.min(grace, pledges.patienceNanos() / 10) : grace;
     }
 
     /** R34: returns after how much silence that node has missed a heartbeat without an explanation. */
     long quietNanos(NodeId peer) {
-        return Math.max(options.quietNanos(), Math.min(detector.explainedNanos(peer, now), maxStallNanos(peer)));
+        long explainedNanos = detector.isLinkBusy(peer, now) ? Long.MAX_VALUE : detector.explainedNanos(peer, now);
+        return Math.max(options.quietNanos(), Math.min(explainedNanos, maxStallNanos(peer)));
     }
 
     /**
@@ -151,7 +155,8 @@ final class ReplicaState {
      * because a removal costs little, and the leader's tasks end when nothing confirms them for four failure timeouts.
      */
     long maxStallNanos(NodeId peer) {
-        return options.maxStallNanos() + Math.min(graceNanos(peer), 2 * options.failureTimeoutNanos());
+        long grace = detector.isLinkBusy(peer, now) ? withinPledge(Long.MAX_VALUE) : graceNanos(peer); // R35
+        return options.maxStallNanos() + Math.min(grace, 2 * options.failureTimeoutNanos());
     }
 
     /** R34: returns the time between two heartbeats or repeated questions. More of them make a slow node slower. */

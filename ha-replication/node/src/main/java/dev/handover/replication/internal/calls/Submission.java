@@ -27,6 +27,9 @@ public final class Submission extends Task implements Origin, Proposed {
     private static final byte[] NOTHING = {};
     private static final Object GONE = new Object();
     private static final byte NONE = -1;
+    /** Upper bound of the bytes that a forwarded command takes besides its payload. */
+    private static final int OVERHEAD = 64;
+
     private static final Rejection[] REFUSALS = Rejection.values();
 
     static {
@@ -57,6 +60,9 @@ public final class Submission extends Task implements Origin, Proposed {
 
     public final CallerSession session;
     public final long deadlineNanos;
+
+    /** The thread that has submitted the command. Its commands are sent in their order. */
+    public final Thread thread = Thread.currentThread();
 
     /** Whether this opens a session and is no command. */
     public final boolean opens;
@@ -105,6 +111,18 @@ public final class Submission extends Task implements Origin, Proposed {
 
     /** Whether a thread blocks until the answer, see {@code BlockingSession}. Set before the command is posted. */
     public boolean blocks;
+
+    /**
+     * Commands with an equal value are sent in their order, from any thread. No command of the session overtakes one
+     * that has the session here. Set before the command is posted.
+     */
+    public @Nullable Object order;
+
+    /** The place among the commands that wait to enter their sessions; 0 if this one does not wait. */
+    public long rank;
+
+    /** When the command has entered its session. */
+    public long admittedNanos;
 
     /** Whether the other builds of the application have been asked about the command. */
     public boolean checked;
@@ -192,7 +210,21 @@ public final class Submission extends Task implements Origin, Proposed {
 
     /** Returns whether this is a command that is in no log, and that other builds may still refuse. */
     public boolean isUnchecked() {
-        return !checked && copies == 0 && !opens && !resolved;
+        return !checked && copies == 0 && !opens && !resolved && !isQueued();
+    }
+
+    public boolean isQueued() {
+        return rank != 0;
+    }
+
+    /** Returns whether this future gets the result. */
+    public boolean completes(Object future) {
+        return callback == future;
+    }
+
+    /** Returns the most bytes that the command takes in a message. */
+    public long size() {
+        return OVERHEAD + (long) length;
     }
 
     /** Returns whether the caller has the result. */

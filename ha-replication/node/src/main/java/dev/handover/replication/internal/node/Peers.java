@@ -597,7 +597,7 @@ public final class Peers implements TransportListener {
         if (message instanceof Message.Append append && !append.entries().isEmpty()) {
             compareClocks(replica, envelope.from().node(), append.entries());
         }
-        long bytes = MESSAGE_OVERHEAD + bytesOf(message);
+        long bytes = MESSAGE_OVERHEAD + message.contentBytes();
         if (waitingBytes.addAndGet(bytes) > MAX_WAITING_BYTES && !(message instanceof Message.Replies)) {
             waitingBytes.addAndGet(-bytes);
             if (message instanceof Message.Forward forward) {
@@ -660,27 +660,5 @@ public final class Peers implements TransportListener {
             newest = ", no connection with node " + peer + ": " + reason;
         }
         return newest;
-    }
-
-    private static long bytesOf(Message message) {
-        long bytes = 0;
-        if (message instanceof Message.Append append) {
-            for (LogEntry entry : append.entries()) {
-                bytes += entry.size();
-            }
-        } else if (message instanceof Message.Promise promise) {
-            for (LogEntry entry : promise.entries()) {
-                bytes += entry.size();
-            }
-        } else if (message instanceof Message.Forward forward) {
-            for (Proposal proposal : forward.proposals()) {
-                bytes += MESSAGE_OVERHEAD / 8 + proposal.payload().length;
-            }
-        } else if (message instanceof Message.Replies replies) {
-            for (Reply reply : replies.replies()) {
-                bytes += MESSAGE_OVERHEAD / 8 + reply.result().length;
-            }
-        }
-        return bytes;
     }
 }

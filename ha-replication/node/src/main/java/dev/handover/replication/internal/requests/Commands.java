@@ -28,6 +28,7 @@ import dev.handover.replication.protocol.internal.Sessions;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -58,8 +59,6 @@ public final class Commands {
 
     private static final int MAX_BUNCH = 1024;
     private static final int MAX_FORWARD_BYTES = 512 * 1024;
-    /** Upper bound of the bytes that a forwarded command takes besides its payload. */
-    private static final int PROPOSAL_OVERHEAD = 64;
 
     private final ReplicaContext replica;
     private final Owner owner;
@@ -75,6 +74,7 @@ public final class Commands {
     private final LongMap<Submission> forwarded = new LongMap<>();
 
     private final SentCommands sent = new SentCommands();
+    private final CommandQueue queue;
     private final CommandChecks checks;
     private final long firstSequence;
     private final byte[] openPayload;
@@ -105,6 +105,7 @@ public final class Commands {
         this.replica = replica;
         this.owner = owner;
         this.options = options;
+        queue = new CommandQueue(options.timeouts().command().toNanos());
         maxForwardBytes = Math.min(MAX_FORWARD_BYTES, options.protocol().maxAppendBytes());
         own = new CallerSession(owner, false, null, this::ready);
         openPayload = Sessions.openPayload(options.timeouts().session().toMillis());
@@ -144,7 +145,18 @@ public final class Commands {
     /** Accepts a caller's command. */
     void arrived(Submission submission) {
         track(submission);
-        submission.session.append(submission);
+        queue.add(submission);
+    }
+
+    /** Notes that a caller no longer waits for this future. Later commands must not take effect before its command. */
+    public void stopWaiting(CallerSession session, Object future) {
+        session.stopWaiting();
+        for (Submission s = firstDue; s != null; s = s.nextDue) {
+            if (s.isQueued() && s.completes(future)) {
+                fail(s, queuedInVain());
+                return;
+            }
+        }
     }
 
     private void track(Submission submission) {
@@ -168,7 +180,7 @@ public final class Commands {
         }
     }
 
-    private void resolve(Submission submission) {
+    private void resolve(Submission submission, boolean isAnswered) {
         submission.resolved = true;
         if (submission.forwarded) {
             forwarded.remove(submission.tag);
@@ -194,8 +206,7 @@ public final class Commands {
             }
             return;
         }
-        CallerSession session = submission.session;
-        session.remove(submission);
+        queue.remove(submission, isAnswered, replica.nowNanos());
         submission.letGo();
         submission.leave();
     }
@@ -205,6 +216,9 @@ public final class Commands {
      * are in progress on another node are sent again.
      */
     void leaderIs(@Nullable NodeId leader) {
+        if (!Objects.equals(target, leader)) {
+            queue.leaderChanged();
+        }
         target = leader;
         waiting = false;
         sendAgain(null, leader);
@@ -264,6 +278,9 @@ public final class Commands {
         NodeId leader = target;
         if (leader == null || waiting || firstDue == null) {
             return;
+        }
+        for (Submission late = queue.advance(nowNanos); late != null; late = queue.advance(nowNanos)) {
+            fail(late, queuedInVain());
         }
         boolean here = leader.equals(replica.self().node());
         boolean onlyChecked = checks.advance(nowNanos);
@@ -342,7 +359,7 @@ public final class Commands {
                     heldUnchecked = true;
                     break; // later commands of the session must not overtake it
                 }
-                boolean isFull = session.ordered && (bunch.size() == MAX_BUNCH || bytes + sizeOf(s) > maxForwardBytes);
+                boolean isFull = session.ordered && (bunch.size() == MAX_BUNCH || bytes + s.size() > maxForwardBytes);
                 if (!bunch.isEmpty() && (isFull || bytes >= maxBytes)) {
                     break;
                 }
@@ -350,7 +367,7 @@ public final class Commands {
                     s.sessionId = session.id;
                     s.sequence = session.nextSequence++;
                 }
-                bytes += sizeOf(s);
+                bytes += s.size();
                 bunch.add(s);
             }
             s = s.nextInSession;
@@ -371,7 +388,7 @@ public final class Commands {
         } else if (session.ordered) {
             long bytes = 0;
             for (Submission s : unit) {
-                bytes += sizeOf(s);
+                bytes += s.size();
             }
             forwarding.startUnit(bytes);
             for (Submission s : unit) {
@@ -379,14 +396,10 @@ public final class Commands {
             }
         } else {
             for (Submission s : unit) {
-                forwarding.startUnit(sizeOf(s));
+                forwarding.startUnit(s.size());
                 forwarding.add(s, proposalOf(s, answeredBelow));
             }
         }
-    }
-
-    private static long sizeOf(Submission s) {
-        return PROPOSAL_OVERHEAD + (long) s.payloadLength();
     }
 
     private static Proposal proposalOf(Submission s, long answeredBelow) {
@@ -420,7 +433,7 @@ public final class Commands {
         void add(Submission submission, Proposal proposal) {
             submissions.add(submission);
             proposals.add(proposal);
-            bytes += sizeOf(submission);
+            bytes += submission.size();
         }
 
         void end() {
@@ -501,7 +514,7 @@ public final class Commands {
     /** Resolves a command that was applied. Its caller has the answer, or is about to get it. */
     void answered(Submission submission) {
         if (!submission.resolved) {
-            resolve(submission);
+            resolve(submission, true);
             submission.session.aliveNanos = replica.nowNanos();
         }
     }
@@ -562,7 +575,7 @@ public final class Commands {
             waiting = true;
         } else if (submission.opens) {
             CallerSession session = submission.session;
-            resolve(submission);
+            resolve(submission, false);
             for (Submission s = session.first; s != null; ) {
                 Submission next = s.nextInSession;
                 if (s.copies == 0) {
@@ -576,8 +589,9 @@ public final class Commands {
     }
 
     private void fail(Submission submission, HandoverException reason) {
-        submission.session.keepsOrder = true; // only answeredBelow of a later batch makes its copies invalid
-        resolve(submission);
+        // Only answeredBelow of a later batch makes its copies invalid.
+        submission.session.keepsOrder |= !submission.isQueued();
+        resolve(submission, false);
         owner.completions().end(submission, null, reason);
     }
 
@@ -629,6 +643,8 @@ public final class Commands {
         } else if (replica.self().node().equals(target)
                 && !replica.extensions().backlog().isEmpty()) {
             return exceptionFor(Rejection.OVERLOADED); // this leader has held it back (D6)
+        } else if (target != null && late.isQueued()) {
+            return queuedInVain();
         }
         HandoverException unanswered = target == null ? null : checks.unanswered(late);
         if (unanswered != null) {
@@ -636,6 +652,15 @@ public final class Commands {
         }
         return replica.notLeader(" no leader accepted the command within "
                 + options.timeouts().command() + "; it was not applied, try again");
+    }
+
+    private OverloadedException queuedInVain() {
+        String backlog = replica.extensions().backlog();
+        return new OverloadedException(replica.label() + " the command was not applied: behind the earlier commands of"
+                + " this instance, it would not have been answered within "
+                + options.timeouts().command()
+                + databaseProblem()
+                + (backlog.isEmpty() ? ". Write less at once, and try again" : ", because " + backlog));
     }
 
     private OutcomeUnknownException unknown(String when) {

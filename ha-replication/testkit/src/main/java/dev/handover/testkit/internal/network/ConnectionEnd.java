@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionEnd {
 
     private static final int MAX_WAITING = 100_000;
+    /** How often the arrival of a long message is reported, as by the real transport. */
+    private static final long PART_NANOS = 20_000_000;
 
     /** The greeting of the other side. */
     final Hello peer;
@@ -53,12 +55,21 @@ final class ConnectionEnd {
         if (waiting.size() >= MAX_WAITING) {
             return false;
         }
-        transmit(end -> end.owner.received(envelope));
+        long nanos = network.transmissionNanos(envelope.message().contentBytes());
+        long beginNanos = link.occupy(network.nowNanos(), nanos);
+        for (long part = 2 * PART_NANOS; part < nanos; part += PART_NANOS) {
+            transmit(beginNanos + part, end -> end.owner.listener().receiving(end.peer.node()));
+        }
+        transmit(beginNanos + nanos, end -> end.owner.received(envelope));
         return true;
     }
 
     /** Has the action run on the other side's thread, after everything that was sent before, if that side is open. */
     void transmit(Consumer<ConnectionEnd> arrival) {
+        transmit(network.nowNanos(), arrival);
+    }
+
+    private void transmit(long sentNanos, Consumer<ConnectionEnd> arrival) {
         if (link.isCut()) {
             if (waiting.isEmpty()) {
                 link.whenOpen(this::transmitWaiting);
@@ -66,7 +77,7 @@ final class ConnectionEnd {
             waiting.add(arrival);
         } else if (network.isOn(owner.host())) {
             ConnectionEnd end = other();
-            lastArrivalNanos = Math.max(lastArrivalNanos, network.nowNanos() + link.delayNanos());
+            lastArrivalNanos = Math.max(lastArrivalNanos, sentNanos + link.delayNanos());
             end.owner.at(lastArrivalNanos, () -> {
                 if (end.open) {
                     end.heardNanos = network.nowNanos();

@@ -13,6 +13,7 @@ final class Link {
     private final List<Runnable> whenOpen = new ArrayList<>();
     private final Set<Object> cuts = new HashSet<>();
     private long meanDelayNanos;
+    private long busyUntilNanos;
 
     Link(long seed, long meanDelayNanos) {
         random = new SplittableRandom(seed);
@@ -21,6 +22,13 @@ final class Link {
 
     long delayNanos() {
         return meanDelayNanos / 2 + random.nextLong(meanDelayNanos + 1);
+    }
+
+    /** Takes the link for this time, as soon as it is free. Returns when that is. */
+    long occupy(long nowNanos, long durationNanos) {
+        long beginNanos = Math.max(nowNanos, busyUntilNanos);
+        busyUntilNanos = beginNanos + durationNanos;
+        return beginNanos;
     }
 
     boolean isCut() {

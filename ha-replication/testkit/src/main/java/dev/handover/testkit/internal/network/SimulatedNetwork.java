@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,7 @@ public final class SimulatedNetwork {
     private final Map<String, SimulatedTransport> listening = new TreeMap<>();
     private final Set<String> withoutProxy = new TreeSet<>();
     private final Set<String> switchedOff = new HashSet<>();
+    private long bytesPerSecond = Long.MAX_VALUE;
 
     /** Creates a network in which a message takes from half this time to one and a half times this time. */
     public SimulatedNetwork(Simulator simulator, Duration meanDelay) {
@@ -57,6 +59,15 @@ public final class SimulatedNetwork {
     public void delay(String one, String other, Duration meanDelay) {
         link(one, other).meanDelay(meanDelay.toNanos());
         link(other, one).meanDelay(meanDelay.toNanos());
+    }
+
+    /** Limits each direction between any two hosts. */
+    public void bandwidth(long limitBytesPerSecond) {
+        bytesPerSecond = limitBytesPerSecond;
+    }
+
+    long transmissionNanos(long bytes) {
+        return TimeUnit.SECONDS.toNanos(bytes) / bytesPerSecond;
     }
 
     /**
