@@ -9,7 +9,9 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +45,17 @@ public final class TestFences {
         return row;
     }
 
-    /** Deletes the rows of this test. Rows that remain do no harm, so a failure is only logged. */
+    /**
+     * Deletes the rows of this test. It waits for at most 2 s, because the test's database may have stopped first. Rows
+     * that remain do no harm, so a failure is only logged.
+     */
     public void deleteRows() {
+        CompletableFuture<Boolean> ended =
+                CompletableFuture.runAsync(this::delete, Timers.SHARED).thenApply(done -> true);
+        Timers.SHARED.completeOnTimeout(ended, false, 2, TimeUnit.SECONDS).join();
+    }
+
+    private void delete() {
         for (DataSource source : rows.keySet().toArray(new DataSource[0])) {
             Set<String> names = rows.remove(source);
             try (Connection connection = source.getConnection();
@@ -55,7 +66,7 @@ public final class TestFences {
                     delete.setString(1, name);
                     delete.executeUpdate();
                 }
-            } catch (SQLException e) {
+            } catch (SQLException | RuntimeException e) {
                 LOG.debug("the rows {} of a test remain in table handover_fence", names, e);
             }
         }
