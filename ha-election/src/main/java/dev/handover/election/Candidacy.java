@@ -127,9 +127,15 @@ final class Candidacy implements LeadershipSource {
         state.callbacks.close();
     }
 
-    /** Releases a leadership that {@link #close} has kept for a task, which has returned since. Blocks. */
+    /** Deletes what {@link #close} had to leave in ZooKeeper. Call it when no task runs. Does not block. */
     void leaveLate() {
-        release.leaveLate();
+        try {
+            if (release.hasRemains()) {
+                release.leaveLate(curator.getZookeeperClient().getZooKeeper());
+            }
+        } catch (Exception e) {
+            CandidacyState.LOG.debug("{} of {}: its client has ended", state.settings.name(), state.path, e);
+        }
     }
 
     // ---- reading

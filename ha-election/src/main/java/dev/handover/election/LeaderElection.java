@@ -296,9 +296,10 @@ public final class LeaderElection implements Pausable, AutoCloseable {
     /**
      * Ends tasks, releases the leadership and leaves the election. Blocks for up to the task time-out and the operation
      * time-out, also on an interrupted thread. If a task has not returned by then, no other candidate leads until it
-     * does, or the session ends. The election's own client and port stay open for that time, on daemon threads. A task that closes its own election does not wait: the election
-     * closes when the task has returned. A task that has called {@link System#exit} counts as returned, so a shutdown
-     * hook can close the election. Closing twice has no effect.
+     * does, or the session ends. The election's own client and port stay open for that time, on daemon threads. A task
+     * that closes its own election does not wait: the election closes when the task has returned. A task that has
+     * called {@link System#exit} counts as returned, so a shutdown hook can close the election. Closing twice has no
+     * effect.
      */
     @Override
     public void close() {
@@ -328,29 +329,23 @@ public final class LeaderElection implements Pausable, AutoCloseable {
             if (records != null) {
                 records.close();
             }
+            // The end of the port or of the session would let another candidate begin beside a task.
             CompletableFuture<Void> returned = tasks.whenReturned();
             if (returned.isDone()) {
                 disconnect();
-            } else { // the end of the port or of the session would let another candidate begin beside the task
-                Thread late = new Thread(() -> leaveAfter(returned), "handover-election-" + name + "-close");
-                late.setDaemon(true);
-                late.start();
+            } else {
+                returned.thenRun(() -> {
+                    Thread.interrupted(); // the task's, with which ZooKeeper's client would not end its session
+                    disconnect();
+                });
             }
         } finally {
             ended.countDown();
         }
     }
 
-    private void leaveAfter(CompletableFuture<Void> returned) {
-        returned.join();
-        try {
-            candidacy.leaveLate();
-        } finally {
-            disconnect();
-        }
-    }
-
     private void disconnect() {
+        candidacy.leaveLate();
         LivenessPort port = liveness;
         if (port != null) {
             port.close();

@@ -5,11 +5,12 @@ import dev.handover.internal.Timers;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.AsyncCallback;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooKeeper;
@@ -24,6 +25,7 @@ final class LeadershipRelease {
     private final ElectionClient client;
     private final Tasks tasks;
     private final Expectations expectations;
+    private volatile boolean isWithdrawn;
 
     LeadershipRelease(CandidacyState state, ElectionClient client, Tasks tasks, Expectations expectations) {
         this.state = state;
@@ -263,7 +265,9 @@ final class LeadershipRelease {
         }
         released.whenComplete((done, failure) -> state.loop.execute(() -> {
             ZooKeeper zooKeeper = state.connection.handle();
-            if (state.view == null) { // it has never entered
+            View now = state.view;
+            // It has never entered, or leaveLate needs its znode to complete an earlier release.
+            if (now == null || (held == null && now.isLedBy(state.instance))) {
                 left.complete(null);
                 return;
             } else if (zooKeeper == null || failure != null) {
@@ -271,36 +275,43 @@ final class LeadershipRelease {
                         failure != null ? failure : new IOException("no connection: " + state.connection.trouble()));
                 return;
             }
-            zooKeeper.delete(state.candidateNode(zooKeeper), -1, (rc, p, context) -> left.complete(null), null);
+            zooKeeper.delete(
+                    state.candidateNode(zooKeeper),
+                    -1,
+                    (rc, p, context) -> {
+                        isWithdrawn = rc != Code.CONNECTIONLOSS.intValue();
+                        left.complete(null);
+                    },
+                    null);
         }));
     }
 
-    /** Deletes what {@link #leave} had to keep for a task. Call it after the election's thread has ended. Blocks. */
-    void leaveLate() {
-        ZooKeeper zooKeeper = state.connection.handle();
-        View seen = state.view;
-        if (zooKeeper == null || seen == null) {
-            return;
-        }
-        try {
-            if (seen.isLedBy(state.instance)) { // the version fails if another candidate has led since
-                zooKeeper.multi(List.of(
+    /** Returns whether {@link #leave} may have left znodes behind. Any thread. */
+    boolean hasRemains() {
+        return state.view != null && !isWithdrawn;
+    }
+
+    /**
+     * Deletes them, because the session of an application's client lives on. Tries again until that session ends. Call
+     * it after the election's thread has ended.
+     */
+    void leaveLate(ZooKeeper zooKeeper) {
+        View seen = Objects.requireNonNull(state.view);
+        List<Op> ops = seen.isLedBy(state.instance)
+                ? List.of(
                         state.asSeen(zooKeeper),
-                        Op.check(state.path, seen.changeVersion()),
+                        Op.check(state.path, seen.changeVersion()), // fails if it has released since
                         state.endOfLease(seen.epoch()),
-                        Op.delete(ViewReader.leader(state.path), -1),
-                        Op.delete(state.candidateNode(zooKeeper), -1)));
+                        Op.delete(ViewReader.leader(state.path), -1))
+                : List.of(state.asSeen(zooKeeper));
+        AsyncCallback.MultiCallback next = (rc, p, context, results) -> {
+            if (rc != Code.CONNECTIONLOSS.intValue()) {
+                zooKeeper.delete(state.candidateNode(zooKeeper), -1, (code, path, none) -> {}, null);
+            } else if (zooKeeper.getState().isAlive()) {
+                leaveLate(zooKeeper); // the client fails it only after its next attempt to connect
             }
-        } catch (KeeperException e) {
-            CandidacyState.LOG.warn(
-                    "{} of {}: could not leave after its task ({}), so the next leader may have to wait for the end"
-                            + " of the session",
-                    state.settings.name(),
-                    state.path,
-                    e.code());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        };
+        zooKeeper.multi(ops, next, null);
     }
 
     private static void refuse(CompletableFuture<Void> future, String reason) {

@@ -15,8 +15,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
@@ -157,9 +160,59 @@ class LeaderTaskTest {
 
         a.close();
         assertThat(a.isLeader()).isFalse();
-        mayReturn.completeOnTimeout(null, 2, java.util.concurrent.TimeUnit.SECONDS);
+        mayReturn.completeOnTimeout(null, 2, TimeUnit.SECONDS);
 
         assertThat(Await.get(overlaps)).isFalse();
+        Await.until("it has left", () -> b.candidates().size() == 1);
+    }
+
+    enum Return {
+        DURING_THE_CLOSE,
+        AFTER_A_YIELD_AND_THE_CLOSE,
+        WITHOUT_A_CONNECTION
+    }
+
+    /** The session of the application's client lives on, so nothing else would ever end the leadership. */
+    @ParameterizedTest
+    @EnumSource
+    void shouldReleaseTheLeadershipWheneverALateTaskReturns(Return when) throws Exception {
+        CompletableFuture<Void> mayReturn = new CompletableFuture<>();
+        CompletableFuture<Thread> begun = new CompletableFuture<>();
+        TcpProxy proxy = ensemble.proxy();
+        CuratorFramework client = ensemble.client(proxy.connectString(), Duration.ofSeconds(20));
+        LeaderElection a = ensemble.start(
+                LeaderElection.builder(client, "/jobs/billing").candidate("a").taskTimeout(Duration.ofMillis(200)));
+        a.runWhileLeading(leading -> {
+            begun.complete(Thread.currentThread());
+            mayReturn.join();
+        });
+        Thread task = Await.get(begun);
+        LeaderElection b = ensemble.candidate(ensemble.client(), "b");
+        Await.until("the other one is there", () -> a.candidates().size() == 2);
+
+        if (when == Return.DURING_THE_CLOSE) {
+            mayReturn.completeOnTimeout(null, 2, TimeUnit.SECONDS);
+        } else if (when == Return.AFTER_A_YIELD_AND_THE_CLOSE) {
+            a.yield();
+        }
+        a.close();
+        if (when == Return.WITHOUT_A_CONNECTION) {
+            proxy.refuse(true);
+            proxy.cut();
+            Await.until("it is cut off", () -> !client.getZookeeperClient().isConnected());
+        }
+        mayReturn.complete(null);
+        task.join();
+        if (when == Return.WITHOUT_A_CONNECTION) {
+            for (int attempt = 0; attempt < 2; attempt++) { // each ends with a failed attempt to connect
+                assertThatThrownBy(
+                                () -> client.getZookeeperClient().getZooKeeper().exists("/", false))
+                        .isInstanceOf(KeeperException.ConnectionLossException.class);
+            }
+            proxy.refuse(false);
+        }
+
+        awaitLeading(b);
         Await.until("it has left", () -> b.candidates().size() == 1);
     }
 
@@ -180,7 +233,7 @@ class LeaderTaskTest {
                 }
             }
         });
-        assertThat(begun.await(20, java.util.concurrent.TimeUnit.SECONDS)).isTrue();
+        assertThat(begun.await(20, TimeUnit.SECONDS)).isTrue();
         LeaderElection b = ensemble.candidate(ensemble.client(), "b");
         Await.until("the other one is there", () -> a.candidates().size() == 2);
         assertThatThrownBy(() -> Await.get(a.yield())).hasMessageContaining("has not returned within 200 ms");
