@@ -14,6 +14,7 @@ import dev.handover.spring.internal.bluegreen.BlueGreenAutoConfiguration;
 import dev.handover.spring.internal.methods.LeadershipSources;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -183,7 +184,11 @@ class ElectionMovesTest {
                 });
                 work.bill();
             });
+            long stopNanos = System.nanoTime();
             first.close();
+            assertThat(Duration.ofNanos(System.nanoTime() - stopNanos))
+                    .as("the election's time-out for tasks does not add to the wait for the call")
+                    .isLessThan(Duration.ofSeconds(10));
             assertThat(election == Election.CURATOR && leadership(second).isLeader())
                     .as("without a node, only the election would keep the next call away")
                     .isFalse();

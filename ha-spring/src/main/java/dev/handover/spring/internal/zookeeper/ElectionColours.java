@@ -78,6 +78,7 @@ final class ElectionColours implements DestructionAwareBeanPostProcessor {
         if (!returned.isDone()) {
             CompletableFuture<Boolean> begun = new CompletableFuture<>();
             election.runWhileLeading(leading -> {
+                election.close(); // in the background, because the stop has waited for the call already
                 begun.complete(true);
                 returned.join(); // ignores the interrupt, as the call does
             });
