@@ -501,7 +501,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
 
     /**
      * Blocks until this node is closed by any thread. For a {@code main} method that has nothing else to do, usually
-     * with {@link Builder#closeOnShutdown}.
+     * with {@link Builder#closeOnShutdown}. It waits up to 2 s more for work that outlasts the close.
      *
      * @throws IllegalStateException on a thread of the node, such as that of a state machine, because the node could
      *     not be closed then

@@ -2,6 +2,7 @@ package dev.handover.simulation;
 
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -57,12 +58,14 @@ class OutlastingWorkTest {
     private Store store = Store.DISPOSABLE;
     private Duration patience = ofSeconds(10);
     private boolean mayReturn;
+    private boolean closesItsGroupFirst;
 
     private final class Instance {
         final String name;
         final SimulatedProcess process;
         HaNode node;
         GroupLeadership leadership;
+        Partitions partitions;
 
         Instance(String name) {
             this.name = name;
@@ -88,12 +91,11 @@ class OutlastingWorkTest {
         void begin(Work work) {
             leadership = switch (work) {
                 case JOB, TASK -> node.leadership(NAME);
-                case TASK_OF_PARTITION ->
-                    Partitions.builder(node, NAME, 1)
-                            .withoutState()
-                            .start()
-                            .log(0)
-                            .leadership();
+                case TASK_OF_PARTITION -> {
+                    partitions =
+                            Partitions.builder(node, NAME, 1).withoutState().start();
+                    yield partitions.log(0).leadership();
+                }
                 case JOB_OF_STATE_MACHINE, TASK_OF_STATE_MACHINE ->
                     node.join(GroupId.of(NAME), command -> new byte[0]).leadership();
             };
@@ -122,7 +124,17 @@ class OutlastingWorkTest {
             await(name + " " + what, limit, () -> !done.isEmpty());
         }
 
+        void closeGroups() {
+            if (partitions != null) {
+                partitions.close();
+            }
+            node.groups().forEach(group -> node.log(group).orElseThrow().close());
+        }
+
         void close() {
+            if (closesItsGroupFirst) {
+                perform("closes its group", ofSeconds(33), this::closeGroups);
+            }
             perform("closes", ofSeconds(33), node::close);
         }
     }
@@ -198,6 +210,42 @@ class OutlastingWorkTest {
         awaitSuccessor(4);
         await("no thread remains", ofSeconds(15), () -> first.process.threadNames().stream()
                 .noneMatch(thread -> thread.contains(first.node.id().value())));
+    }
+
+    /** As try-with-resources does. */
+    @ParameterizedTest
+    @MethodSource("situations")
+    void shouldWaitAlthoughTheGroupWasClosedBeforeItsNode(Store where, Work work, Successor successor) {
+        closesItsGroupFirst = true;
+        shouldBeginElsewhereWhenTheWorkHasReturned(where, work, successor);
+    }
+
+    @Test
+    void shouldDelayNoNewInstanceWhenTheWorkOfAClosedGroupHasReturned() {
+        Instance first = start("first", Work.TASK);
+        first.perform("closes its group", ofSeconds(33), first::closeGroups);
+        mayReturn = true;
+        simulator.sleep(ofSeconds(2));
+
+        start("late", Work.TASK);
+        awaitSuccessor(1);
+    }
+
+    /** The main method may then start another node on the same port, or end the process. */
+    @Test
+    void shouldHaveEndedForMainWhenATaskHasClosedItsOwnNode() {
+        Instance first = new Instance("first");
+        first.perform("is closed", ofSeconds(40), () -> {
+            first.start();
+            first.node.leadership(NAME).runWhileLeading(leading -> {
+                first.node.close();
+                first.process.park(Duration.ofMillis(100).toNanos());
+            });
+            assertThatCode(first.node::awaitClosed).doesNotThrowAnyException();
+            mayReturn = first.node.internals().ended().isDone();
+        });
+
+        assertThat(mayReturn).as("it has released its port and its directory").isTrue();
     }
 
     @ParameterizedTest

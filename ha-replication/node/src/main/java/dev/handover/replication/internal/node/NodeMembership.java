@@ -47,6 +47,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -189,11 +190,14 @@ public final class NodeMembership {
         }
     }
 
-    /** Announces an attribute also while the node closes. Completes when other nodes can read it. */
-    CompletableFuture<Void> lastHint(String name) {
+    /** Sets a hint, also while the node closes, or removes it. Completes when other nodes can read it. */
+    CompletableFuture<Void> flag(String name, BooleanSupplier holds) {
         lock.lock();
         try {
-            return hints.put(name, "true") == null ? announce() : CompletableFuture.completedFuture(null);
+            String value = holds.getAsBoolean() ? "true" : "";
+            boolean isNews = !value.equals(hints.put(name, value))
+                    && !(value.isEmpty() && node.shutdown().hasBegun());
+            return isNews ? announce() : CompletableFuture.completedFuture(null);
         } finally {
             lock.unlock();
         }

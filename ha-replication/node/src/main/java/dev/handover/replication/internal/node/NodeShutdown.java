@@ -133,11 +133,13 @@ public final class NodeShutdown {
         List<Replica> leaving = new ArrayList<>();
         for (Replica replica : replicas) {
             LeaderWork work = replica.shutdown().leaderWork();
-            boolean outlasts = !announceUnfinished(replica).isEmpty() && isStopping;
-            if (outlasts && work.lease().patience().isZero()) { // a new leader may begin before it has the list
-                await(node.membership().lastHint(LingeringRuns.ATTRIBUTE), STOP_MARGIN);
+            List<ElectionRuns.Run> unfinished = announceUnfinished(replica);
+            boolean stays = !unfinished.isEmpty() && isStopping && isRunningElection(replica);
+            if (!unfinished.isEmpty() && (!stays || work.lease().patience().isZero())) {
+                await(hintAtOutlasting(), STOP_MARGIN); // a new leader may begin before it has the list
+                ElectionRuns.whenEnded(unfinished).thenRun(this::hintAtOutlasting);
             }
-            if (outlasts && isRunningElection(replica)) {
+            if (stays) {
                 work.onlyHandOver();
                 work.endListeners();
                 giveAway(replica);
@@ -158,6 +160,12 @@ public final class NodeShutdown {
             return inSync.stream().map(Replica::group).toList();
         });
         leaveNow(leaving);
+    }
+
+    private CompletableFuture<Void> hintAtOutlasting() {
+        return node.membership().flag(LingeringRuns.ATTRIBUTE, () -> !jobs.lingering()
+                .outlasting()
+                .isEmpty());
     }
 
     private static boolean isRunningElection(Replica replica) {
@@ -417,6 +425,7 @@ public final class NodeShutdown {
         }
         try {
             environment.get(closed);
+            await(ended, STOP_MARGIN); // a job that has closed its own node is about to return
         } catch (ExecutionException e) {
             throw new IllegalStateException(e); // it never fails
         }
