@@ -1,5 +1,6 @@
 package dev.handover.archive;
 
+import dev.handover.archive.internal.reader.ArchivedState;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -70,7 +71,7 @@ public final class Restore {
      * @param store is not closed by this class
      */
     public static Restore from(ArchiveStore store, GroupId group) {
-        return new Restore(TimeLimitedStore.of(store), group);
+        return new Restore(ArchivedState.timeLimited(store), group);
     }
 
     /** Sets the keys of an encrypted archive. */

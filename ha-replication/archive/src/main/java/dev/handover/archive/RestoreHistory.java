@@ -1,5 +1,6 @@
 package dev.handover.archive;
 
+import dev.handover.archive.internal.reader.ArchivedState;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.archive.internal.format.ArchiveHistory;
@@ -123,7 +124,7 @@ public record RestoreHistory(
     public static List<RestoreHistory> list(
             ArchiveStore archive, ArchiveKeys keys, GroupId group, @Nullable ConfigurationStore live)
             throws IOException {
-        ArchiveStore store = TimeLimitedStore.of(archive);
+        ArchiveStore store = ArchivedState.timeLimited(archive);
         UUID present = live == null ? null : present(live, group);
         List<RestoreHistory> all = new ArrayList<>();
         for (ArchiveHistory history : RestoreChoice.list(store, keys, group, present)) {

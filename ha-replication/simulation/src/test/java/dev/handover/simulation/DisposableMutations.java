@@ -118,8 +118,8 @@ final class DisposableMutations {
                     "l2-mark-before-complete",
                     LoneInstance.class,
                     "Inheritance",
-                    "replica.driver().reaches(mark.index(), mark.indexEpoch())",
-                    "true"),
+                    "reached.reaches(last);",
+                    "true;"),
             NodeMutation.of(
                     "l2-deleted-before-archived",
                     LoneInstance.class,
@@ -148,8 +148,8 @@ final class DisposableMutations {
                     "l4-entries-ignored",
                     LoneInstance.class,
                     "Inheritance",
-                    "hasState ? table.batches(",
-                    "false ? table.batches("),
+                    "batches = rows.sound(lineage);",
+                    "batches = List.of();"),
             NodeMutation.of(
                     "l5-partner-is-enough",
                     WrittenThrough.class,

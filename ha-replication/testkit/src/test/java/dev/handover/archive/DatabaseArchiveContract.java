@@ -4,6 +4,7 @@ import static dev.handover.archive.internal.database.DatabaseArchiveStore.PART_B
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.archive.internal.database.StoredBatch;
 import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
@@ -90,9 +91,8 @@ public abstract class DatabaseArchiveContract {
         Await.get(lone.delete(7, 0, 1));
 
         assertThat(lone.markOf(led)).isEqualTo(mark);
-        List<LogEntry> entries = lone.batches(led.lineage()).stream()
-                .flatMap(batch -> batch.entries().stream())
-                .toList();
+        List<LogEntry> entries = new ArrayList<>();
+        lone.readAll(batch -> entries.addAll(((StoredBatch.Sound) batch).entries()));
         assertThat(entries)
                 .map(LogEntry::index)
                 .isEqualTo(LongStream.rangeClosed(2, 260).boxed().toList());

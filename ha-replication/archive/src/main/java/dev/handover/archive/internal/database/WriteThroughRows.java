@@ -1,5 +1,7 @@
 package dev.handover.archive.internal.database;
 
+import dev.handover.archive.internal.format.DamagedObjectException;
+import java.util.regex.Pattern;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.archive.ArchiveSettings;
@@ -48,6 +50,7 @@ public final class WriteThroughRows {
     private static final byte FORMAT = 1;
     private static final int MARK_BYTES = 38;
     private static final int PAGE = 1_000;
+    private static final Pattern FIRST_PART = Pattern.compile("([0-7][0-9a-f]{15}\\.){3}[0-9a-f]{16}\\.0{16}");
 
     /**
      * Says that a leader knows its configuration, and has the store lease that this gives it.
@@ -213,56 +216,70 @@ public final class WriteThroughRows {
         return all;
     }
 
-    /**
-     * Returns all complete batches of a history, in the order in which they apply. Blocks.
-     *
-     * @throws dev.handover.archive.internal.format.DamagedObjectException if one does not verify
-     */
-    public List<Effect.WriteThrough> batches(UUID lineage) throws IOException {
-        List<Effect.WriteThrough> batches = new ArrayList<>();
-        ByteArrayOutputStream object = new ByteArrayOutputStream();
-        Part first = null;
-        for (Part row : rows()) {
-            if (row.name().length() != prefix.length() + 5 * (DIGITS + 1) - 1) {
-                continue; // a mark
-            }
-            if (row.part() == 0) {
-                first = row;
-                object.reset();
-            }
-            if (first != null
-                    && row.name().regionMatches(0, first.name(), 0, first.name().length() - DIGITS)) {
-                object.writeBytes(row.content());
-                if (object.size() >= first.bytes()) {
-                    LogObjects.Decoded found = LogObjects.decode(first.name(), object.toByteArray(), keys);
-                    int previous = prefix.length() + 2 * (DIGITS + 1);
-                    if (found.header().lineage().equals(lineage)) {
-                        batches.add(new Effect.WriteThrough(
-                                found.header().epoch(),
-                                HexFormat.fromHexDigitsToLong(first.name(), previous, previous + DIGITS),
-                                found.entries()));
-                    }
-                    first = null;
-                }
-            }
-        }
-        return batches;
+    /** Takes the batches that are read. */
+    @FunctionalInterface
+    public interface Reader {
+        void take(StoredBatch batch) throws IOException;
+    }
+
+    /** Reads all batches in the order in which they apply, except those whose last parts are not stored. Blocks. */
+    public void readAll(Reader reader) throws IOException {
+        read(prefix, prefix + DatabaseArchiveStore.HIDDEN, reader);
+    }
+
+    /** Does the same as {@link #readAll} for the batches from one to another. */
+    public void read(StoredBatch.Name first, StoredBatch.Name last, Reader reader) throws IOException {
+        read(first.row(), batchOf(last.row()) + DatabaseArchiveStore.HIDDEN, reader);
     }
 
     /** Reads about one part's size with each statement, which a slow database answers in time. */
-    private List<Part> rows() throws IOException {
-        List<Item> items = list(prefix, prefix + DatabaseArchiveStore.HIDDEN);
-        List<Part> all = new ArrayList<>();
+    private void read(String from, String before, Reader reader) throws IOException {
+        List<Item> items = list(from, before);
+        ByteArrayOutputStream object = new ByteArrayOutputStream();
+        Part first = null;
         for (int next = 0; next < items.size(); ) {
-            String from = items.get(next).name();
+            String pageFrom = items.get(next).name();
             for (long bytes = 0; bytes < DatabaseArchiveStore.PART_BYTES && next < items.size(); next++) {
                 long listed = items.get(next).bytes(); // only a first part has a length
-                bytes += listed == 0 ? DatabaseArchiveStore.PART_BYTES : listed;
+                bytes += listed <= 0 ? DatabaseArchiveStore.PART_BYTES : listed;
             }
-            String before = items.get(next - 1).name() + "!";
-            all.addAll(connection.run(table -> table.selectAll(from, before, Integer.MAX_VALUE)));
+            String pageBefore = items.get(next - 1).name() + "!";
+            for (Part row : connection.run(table -> table.selectAll(pageFrom, pageBefore, Integer.MAX_VALUE))) {
+                if (FIRST_PART.matcher(row.name().substring(prefix.length())).matches()) {
+                    first = row;
+                    object.reset();
+                }
+                if (first != null && row.name().startsWith(batchOf(first.name()))) {
+                    object.writeBytes(row.content());
+                    if (row.content().length != DatabaseArchiveStore.PART_BYTES || object.size() >= first.bytes()) {
+                        reader.take(decode(first.name(), object.toByteArray()));
+                        first = null;
+                    }
+                }
+            }
         }
-        return all;
+    }
+
+    private static String batchOf(String row) {
+        return row.substring(0, row.length() - DIGITS);
+    }
+
+    private StoredBatch decode(String row, byte[] object) throws IOException {
+        StoredBatch.Name name = new StoredBatch.Name(row, field(row, 0), field(row, 1), field(row, 2), field(row, 3));
+        try {
+            LogObjects.Decoded found = LogObjects.decode(row, object, keys);
+            if (found.header().epoch() == name.epoch() && found.header().first() == name.firstIndex()) {
+                return new StoredBatch.Sound(name, found.header(), found.entries());
+            }
+            return new StoredBatch.Damaged(name, null, new DamagedObjectException(row, "it has other entries"));
+        } catch (DamagedObjectException e) {
+            return new StoredBatch.Damaged(name, LogObjects.header(object), new DamagedObjectException(row, e.what()));
+        }
+    }
+
+    private long field(String row, int number) {
+        int from = prefix.length() + number * (DIGITS + 1);
+        return HexFormat.fromHexDigitsToLong(row, from, from + DIGITS);
     }
 
     // ---- the format

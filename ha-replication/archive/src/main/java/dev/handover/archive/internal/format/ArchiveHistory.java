@@ -67,8 +67,13 @@ public final class ArchiveHistory {
 
     /** Lists all histories of a group, newest first. */
     public static List<ArchiveHistory> list(ArchiveStore store, GroupId group) throws IOException {
+        return of(group, items(store, ArchiveName.prefix(group), ""));
+    }
+
+    /** Returns the histories to which a group's objects belong, newest first. */
+    public static List<ArchiveHistory> of(GroupId group, List<ArchiveStore.Item> items) {
         Map<UUID, ArchiveHistory> all = new HashMap<>();
-        for (ArchiveStore.Item item : items(store, ArchiveName.prefix(group), "")) {
+        for (ArchiveStore.Item item : items) {
             ArchiveName.parse(item.name()).ifPresent(name -> all.computeIfAbsent(
                             name.lineage(), lineage -> new ArchiveHistory(group, lineage))
                     .add(new Stored(name, item.bytes())));

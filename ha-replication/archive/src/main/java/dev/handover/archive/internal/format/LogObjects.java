@@ -1,5 +1,6 @@
 package dev.handover.archive.internal.format;
 
+import org.jspecify.annotations.Nullable;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.internal.Environment;
@@ -36,6 +37,20 @@ public final class LogObjects {
                 null,
                 0);
         return new ObjectEncoder(header.encode(), entries.content(), keys, CompressionBudget.NONE);
+    }
+
+    /** Returns an object with this header, which names no key. */
+    public static InputStream encode(ArchiveHeader.Encoded header, EntryWriter entries) {
+        return new ObjectEncoder(header, entries.content(), KeyRing.NONE, CompressionBudget.NONE);
+    }
+
+    /** Returns the header of a damaged object; null if that is damaged, too. */
+    public static @Nullable ArchiveHeader header(byte[] object) {
+        try {
+            return ArchiveHeader.read(new ByteArrayInputStream(object)).header();
+        } catch (IOException e) {
+            return null; // decode() reports it
+        }
     }
 
     /**

@@ -104,7 +104,7 @@ public final class ArchiveVerification {
      */
     public static Report verify(ArchiveStore store, ArchiveKeys keys, GroupId group, Consumer<RestoreProgress> progress)
             throws IOException {
-        return new ArchiveVerification(TimeLimitedStore.of(store), keys, progress).verify(group);
+        return new ArchiveVerification(TimeLimitedStore.of(TableWithRows.of(store)), keys, progress).verify(group);
     }
 
     private Report verify(GroupId group) throws IOException {
@@ -164,7 +164,7 @@ public final class ArchiveVerification {
                 return; // merged or expired meanwhile; the check of the names reports it if it is missing
             } catch (DamagedObjectException e) {
                 if (attempt > 1) { // the second read rules out damage in transit
-                    damaged(object, new Problem(Finding.DAMAGED, name, e.what()));
+                    damaged(object, new Problem(Finding.DAMAGED, e.name(), e.what()));
                     return;
                 }
             } catch (IOException e) {

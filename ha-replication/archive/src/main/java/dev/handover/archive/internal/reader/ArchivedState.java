@@ -89,13 +89,23 @@ public final class ArchivedState {
         if (link != null && link.index() <= atMost && (point == null || point.index() < link.index())) {
             ArchivedState parent = newest(archive, group, link.parent(), link.index());
             if (parent != null && parent.index() == link.index()) {
-                long end = Math.min(history.coveredTo(link.index() + 1), atMost);
-                return end == link.index()
-                        ? parent
-                        : new ArchivedState(objects, new RestorePoint(history, end, history.newestMillis()), parent);
+                return parent.continuedIn(history, objects, atMost);
             }
         }
         return point == null || point.index() == 0 ? null : new ArchivedState(objects, point, null);
+    }
+
+    /** Returns this state with the entries that follow it in a history which is known to begin with it. */
+    public ArchivedState continuedIn(UUID lineage) throws IOException {
+        ArchiveHistory later = new ArchiveHistory(point.history().group(), lineage);
+        return continuedIn(objects.retries().call(() -> objects.listAgain(later)), objects, Long.MAX_VALUE);
+    }
+
+    private ArchivedState continuedIn(ArchiveHistory history, RestoreObjects source, long atMost) {
+        long end = Math.min(history.coveredTo(index() + 1), atMost);
+        return end == index()
+                ? this
+                : new ArchivedState(source, new RestorePoint(history, end, history.newestMillis()), this);
     }
 
     /**
@@ -112,7 +122,7 @@ public final class ArchivedState {
      */
     public static @Nullable Moment until(ArchiveSettings archive, GroupId group, UUID lineage, Instant time)
             throws IOException, RestoreRefusedException {
-        ArchiveStore store = TimeLimitedStore.of(archive.store());
+        ArchiveStore store = timeLimited(archive.store());
         RestoreObjects objects = new RestoreObjects(store, archive.keys(), bytes -> {});
         ArchiveHistory history = objects.retries().call(() -> ArchiveHistory.list(store, group, lineage));
         if (history.hole() != null) { // objects may have been merged during the listing
@@ -127,9 +137,9 @@ public final class ArchivedState {
                         history.coveredTo(point.index() + 1) > point.index());
     }
 
-    /** Returns the store with a time limit for each operation. */
+    /** Returns the store as restores and tools read it: with time limits, and with the rows of the database's table. */
     public static ArchiveStore timeLimited(ArchiveStore store) {
-        return TimeLimitedStore.of(store);
+        return TimeLimitedStore.of(TableWithRows.of(store));
     }
 
     /** Returns the time of the data in the reason of a restored group's first configuration; null for other reasons. */
@@ -150,7 +160,7 @@ public final class ArchivedState {
 
     /** Returns whether a group has never had more than leaders, as that of a job. False if that cannot be read. */
     public static boolean hasOnlyBarriers(ArchiveSettings archive, GroupId group) throws IOException {
-        ArchiveStore store = TimeLimitedStore.of(archive.store());
+        ArchiveStore store = timeLimited(archive.store());
         RestoreObjects objects = new RestoreObjects(store, archive.keys(), bytes -> {});
         for (ArchiveHistory history : objects.retries().call(() -> ArchiveHistory.list(store, group))) {
             if (!history.snapshots().isEmpty()) {

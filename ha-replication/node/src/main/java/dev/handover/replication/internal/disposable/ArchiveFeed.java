@@ -1,5 +1,9 @@
 package dev.handover.replication.internal.disposable;
 
+import dev.handover.replication.internal.writethrough.Inheritance.Position;
+import dev.handover.replication.internal.writethrough.Inheritance;
+import dev.handover.replication.protocol.internal.Effect;
+import java.util.function.LongSupplier;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.archive.internal.reader.ArchivedState;
@@ -27,7 +31,7 @@ import java.util.function.BooleanSupplier;
  * Passes a snapshot and committed entries from the archive to a running replica, as a leader would. Blocks until the
  * replica has taken each part, so that little of the archive is in memory. Not thread-safe.
  */
-final class ArchiveFeed implements ArchivedState.Target {
+final class ArchiveFeed implements ArchivedState.Target, Inheritance.Heir {
     /** The sender of snapshots. The replica's answers to it are dropped, because no node has this id. */
     private static final ReplicaId ARCHIVE = new ReplicaId(NodeId.of("archive"), new UUID(0, 0));
 
@@ -99,6 +103,30 @@ final class ArchiveFeed implements ArchivedState.Target {
         replica.post(new Event.Archived(lineage, entries));
         awaitCommit(before + entries.size());
         awaitApplied(before + entries.size());
+    }
+
+    @Override
+    public void inherit(Effect.WriteThrough batch) {
+        replica.post(new Event.Inherited(lineage, batch));
+    }
+
+    @Override
+    public Position committed() throws IOException {
+        return position(replica.driver()::commitIndex);
+    }
+
+    @Override
+    public Position end() throws IOException {
+        return position(replica.driver()::lastIndex);
+    }
+
+    private Position position(LongSupplier index) throws IOException {
+        CompletableFuture<Position> found = new CompletableFuture<>();
+        replica.node().loop().run(() -> {
+            long at = index.getAsLong();
+            found.complete(new Position(at, replica.driver().epochAt(at)));
+        });
+        return await(environment, found);
     }
 
     /**

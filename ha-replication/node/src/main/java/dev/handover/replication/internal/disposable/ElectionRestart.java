@@ -1,5 +1,6 @@
 package dev.handover.replication.internal.disposable;
 
+import dev.handover.archive.internal.database.WriteThroughRows.Mark;
 import dev.handover.Configuration;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.internal.database.WriteThroughRows;
@@ -123,7 +124,8 @@ final class ElectionRestart implements Restarter {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return rows != null && Inheritance.read(replica, rows, stored, false) != null;
+                        Mark mark = rows == null ? null : rows.markOf(stored);
+                        return mark != null && !mark.hasEntries();
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }

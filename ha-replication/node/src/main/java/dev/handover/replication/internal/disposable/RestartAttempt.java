@@ -1,5 +1,7 @@
 package dev.handover.replication.internal.disposable;
 
+import dev.handover.replication.register.internal.RegisterGroups;
+import dev.handover.coordination.StoreRefusedException;
 import dev.handover.Configuration;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.internal.database.WriteThroughRows;
@@ -149,18 +151,24 @@ final class RestartAttempt implements Restarter {
             return false;
         }
         Archived archived = complete(seen, known, begins == Begins.ALWAYS && inherited == null, isWanted);
-        if (inherited != null && !takes(inherited, known)) {
-            if (begins != Begins.ALWAYS) {
+        ArchiveFeed feed = new ArchiveFeed(replica, known.lineage(), isWanted);
+        boolean isComplete = inherited != null && inherited.giveTo(feed);
+        if (inherited != null && !isComplete) {
+            if (begins == Begins.ALWAYS || !inherited.damage().isEmpty()) {
+                archived = complete(seen, known, true, isWanted);
+                isComplete = inherited.giveTo(feed);
+            }
+            if (!inherited.damage().isEmpty()) { // L8: only an operator gives up acknowledged writes
+                throw damaged(inherited);
+            } else if (!isComplete && begins != Begins.ALWAYS) {
                 return false;
             }
-            archived = complete(seen, known, true, isWanted);
-            inherited = takes(inherited, known) ? inherited : null;
         }
         if (begins != Begins.NOT_YET && isWanted.getAsBoolean()) {
             if (replica.appliedState().held().awaitedIndex() != 0) {
-                new ArchiveFeed(replica, known.lineage(), isWanted).applyEnd();
+                feed.applyEnd();
             }
-            begin(seen, known, archived, since, inherited == null ? null : inherited.mark());
+            begin(seen, known, archived, since, inherited != null && isComplete ? inherited.mark() : null);
         }
         return true;
     }
@@ -185,11 +193,28 @@ final class RestartAttempt implements Restarter {
 
     private @Nullable Inheritance inheritance(State seen) throws IOException {
         Configuration stored = seen.configuration();
-        return stored == null || !isWrittenThrough(seen) ? null : Inheritance.read(replica, rows, stored, true);
+        return stored == null || !isWrittenThrough(seen) ? null : Inheritance.read(rows, stored, committed());
     }
 
-    private boolean takes(Inheritance inherited, Configuration known) throws IOException {
-        return ArchiveFeed.await(environment, inherited.giveTo(replica, known.lineage()));
+    /** Returns what a leader has last noted as committed; null if none has, or the note is damaged. */
+    private @Nullable CommittedPosition committed() throws IOException {
+        try {
+            return ArchiveFeed.await(environment, CommittedPosition.read(store, replica.group()))
+                    .orElse(null);
+        } catch (IOException e) {
+            if (!(RegisterGroups.cause(Objects.requireNonNullElse(e.getCause(), e)) instanceof StoreRefusedException)) {
+                throw e;
+            }
+            LOG.debug("{} continues without the note, which the next leader replaces", replica.label(), e);
+            return null;
+        }
+    }
+
+    private IOException damaged(Inheritance rows) {
+        return new IOException("the archive " + table.store().location() + " has lost acknowledged writes: " + rows.damage()
+                + ". Restore the database, or stop the instances and run 'ha-admin recover' with --archive. To give up"
+                + " those writes, stop them and run 'ha-admin archive restore --store database --group "
+                + replica.group() + " --at " + rows.unbrokenTo() + " " + store.adminOptions() + "'");
     }
 
     /**

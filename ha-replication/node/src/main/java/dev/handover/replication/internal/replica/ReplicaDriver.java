@@ -157,10 +157,13 @@ public final class ReplicaDriver implements NodeLoop.Member, SlownessMonitor.Wat
         return core.commitIndex();
     }
 
-    /** Returns whether the log ends with this entry, or with a more recent one. */
-    public boolean reaches(long index, long epoch) {
-        long lastEpoch = core.epochAt(core.lastIndex());
-        return lastEpoch != epoch ? lastEpoch > epoch : core.lastIndex() >= index;
+    public long lastIndex() {
+        return core.lastIndex();
+    }
+
+    /** See {@link ReplicaStatus#epochAt}. */
+    public long epochAt(long index) {
+        return core.epochAt(index);
     }
 
     /** Returns the index up to which entries are no longer used, see {@link ReplicaStatus#settledIndex()}. */

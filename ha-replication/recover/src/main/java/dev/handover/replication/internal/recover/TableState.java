@@ -1,5 +1,6 @@
 package dev.handover.replication.internal.recover;
 
+import dev.handover.archive.internal.reader.TableWithRows;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.archive.ArchiveSettings;
@@ -41,7 +42,7 @@ final class TableState implements RestoredHistory.Source {
      * @param time the one for {@link #scan}
      */
     TableState(ArchiveStore store, GroupId group, RestartRules.@Nullable State seen, @Nullable Instant time) {
-        table = ArchiveSettings.of(store);
+        table = ArchiveSettings.of(TableWithRows.of(store));
         this.group = group;
         this.seen = seen;
         this.time = time;
@@ -120,32 +121,9 @@ final class TableState implements RestoredHistory.Source {
         }
         ArchivedState archived =
                 ContinuedState.of(table, group, stored.lineage(), seen.group().archived());
-        EndOf copied = new EndOf(target);
         if (archived != null) {
-            archived.copyTo(copied, 0);
-        }
-        target.append(writtenThroughAfter(copied.end, stored));
-    }
-
-    private static final class EndOf implements ArchivedState.Target {
-        private final ArchivedState.Target target;
-        private SnapshotPosition end = SnapshotPosition.NONE;
-
-        EndOf(ArchivedState.Target target) {
-            this.target = target;
-        }
-
-        @Override
-        public void install(SnapshotInfo snapshot, InputStream content) throws IOException {
-            target.install(snapshot, content);
-            end = snapshot.position();
-        }
-
-        @Override
-        public void append(List<LogEntry> entries) throws IOException {
-            target.append(entries);
-            LogEntry last = entries.get(entries.size() - 1);
-            end = new SnapshotPosition(last.index(), last.epoch(), last.timestamp());
+            boolean isOwn = archived.lineage().equals(stored.lineage());
+            (isOwn ? archived : archived.continuedIn(stored.lineage())).copyTo(target, 0);
         }
     }
 
@@ -168,26 +146,5 @@ final class TableState implements RestoredHistory.Source {
         }
         kept.flush();
         return kept.end();
-    }
-
-    /** L4: a batch counts if it continues the log, and replaces the entries of earlier leaders. */
-    private List<LogEntry> writtenThroughAfter(SnapshotPosition end, Configuration stored) throws IOException {
-        NavigableMap<Long, LogEntry> tail = new TreeMap<>();
-        for (Effect.WriteThrough batch : new WriteThroughRows(table, group).batches(stored.lineage())) {
-            long previousEpoch = batch.previousEpoch();
-            for (LogEntry entry : batch.entries()) {
-                LogEntry before = tail.get(entry.index() - 1);
-                LogEntry same = tail.get(entry.index());
-                boolean continues = before == null
-                        ? entry.index() == end.index() + 1 && previousEpoch == end.epoch()
-                        : previousEpoch == before.epoch();
-                if (continues && (same == null || same.epoch() != entry.epoch())) {
-                    tail.tailMap(entry.index(), true).clear();
-                    tail.put(entry.index(), entry);
-                }
-                previousEpoch = entry.epoch();
-            }
-        }
-        return List.copyOf(tail.values());
     }
 }
