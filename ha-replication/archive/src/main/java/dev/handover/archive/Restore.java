@@ -1,6 +1,5 @@
 package dev.handover.archive;
 
-import dev.handover.archive.internal.reader.ArchivedState;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -15,7 +14,7 @@ import dev.handover.archive.internal.reader.RestoreClock;
 import dev.handover.archive.internal.reader.RestoreFailedException;
 import dev.handover.archive.internal.reader.RestoreObjects;
 import dev.handover.archive.internal.reader.RestorePoint;
-import dev.handover.archive.internal.store.TimeLimitedStore;
+import dev.handover.archive.internal.reader.TableWithRows;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.replication.recovery.FirstEpoch;
 import dev.handover.replication.recovery.RecoveryRefusedException;
@@ -48,9 +47,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe.
  */
 public final class Restore {
-    private final ArchiveStore store;
+    private final ArchiveStore archive;
     private final GroupId group;
     private ArchiveKeys keys = ArchiveKeys.none();
+    private ArchiveStore store;
     private @Nullable UUID lineage;
     private @Nullable Long index;
     private @Nullable Instant time;
@@ -60,9 +60,10 @@ public final class Restore {
     private List<InetSocketAddress> stopped = List.of();
     private Duration timeout = Duration.ofSeconds(10);
 
-    private Restore(ArchiveStore store, GroupId group) {
-        this.store = store;
+    private Restore(ArchiveStore archive, GroupId group) {
+        this.archive = archive;
         this.group = group;
+        store = TableWithRows.reading(archive, keys);
     }
 
     /**
@@ -71,12 +72,13 @@ public final class Restore {
      * @param store is not closed by this class
      */
     public static Restore from(ArchiveStore store, GroupId group) {
-        return new Restore(ArchivedState.timeLimited(store), group);
+        return new Restore(store, group);
     }
 
     /** Sets the keys of an encrypted archive. */
     public Restore keys(ArchiveKeys value) {
         keys = value;
+        store = TableWithRows.reading(archive, keys);
         return this;
     }
 

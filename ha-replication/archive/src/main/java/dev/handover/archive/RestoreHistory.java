@@ -1,6 +1,5 @@
 package dev.handover.archive;
 
-import dev.handover.archive.internal.reader.ArchivedState;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.archive.internal.format.ArchiveHistory;
@@ -12,6 +11,7 @@ import dev.handover.archive.internal.format.ObjectReader;
 import dev.handover.archive.internal.reader.RestoreChoice;
 import dev.handover.archive.internal.reader.RestorePoint;
 import dev.handover.archive.internal.reader.Retries;
+import dev.handover.archive.internal.reader.TableWithRows;
 import dev.handover.archive.internal.store.TimeLimitedStore;
 import dev.handover.coordination.ConfigurationStore;
 import dev.handover.coordination.VersionedConfiguration;
@@ -124,7 +124,7 @@ public record RestoreHistory(
     public static List<RestoreHistory> list(
             ArchiveStore archive, ArchiveKeys keys, GroupId group, @Nullable ConfigurationStore live)
             throws IOException {
-        ArchiveStore store = ArchivedState.timeLimited(archive);
+        ArchiveStore store = TableWithRows.reading(archive, keys);
         UUID present = live == null ? null : present(live, group);
         List<RestoreHistory> all = new ArrayList<>();
         for (ArchiveHistory history : RestoreChoice.list(store, keys, group, present)) {

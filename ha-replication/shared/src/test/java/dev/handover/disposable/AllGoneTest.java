@@ -278,7 +278,7 @@ class AllGoneTest {
         pods.pass(2);
         next.process.kill();
 
-        rows.keySet().removeIf(name -> name.contains("/log/"));
+        rows.keySet().removeIf(name -> name.contains("/log/") || name.startsWith("~w/state/"));
         assertTrue(rows.keySet().stream().anyMatch(name -> name.contains("/snapshot/") && !earlier.containsKey(name)));
         rows.putAll(earlier);
 

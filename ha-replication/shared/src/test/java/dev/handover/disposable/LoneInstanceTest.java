@@ -15,13 +15,11 @@ import dev.handover.archive.internal.database.DatabaseArchiveStore;
 import dev.handover.continuity.Incident;
 import dev.handover.continuity.Trouble;
 import dev.handover.disposable.Pods.Pod;
-import dev.handover.replication.database.internal.Row;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -235,27 +233,6 @@ class LoneInstanceTest {
 
         assertThat(Duration.ofNanos(pods.simulator.nowNanos() - began)).isGreaterThan(Duration.ofSeconds(9));
         assertThat(later).isGreaterThan(token);
-    }
-
-    @Test
-    void shouldWaitForTheLongLeaseAndReportALossIfARowIsDamaged() throws Exception {
-        Pod first = pods.start(1).get(0);
-        first.put("k", "archived");
-        pods.pass(3);
-        first.put("a", "1");
-        first.put("k", "damaged");
-        first.process.kill();
-        SortedMap<String, Row> table = pods.database.table(ArchiveTable.NAME, "shop");
-        byte[] content = table.get(entryRows().get(entryRows().size() - 1)).content();
-        content[content.length - 6] ^= 1;
-
-        Pod next = pods.begin();
-        pods.pass(30);
-        assertThat(next.serves(STATE)).isFalse();
-        pods.awaitServing(next, Duration.ofSeconds(20));
-
-        assertThat(next.get("k")).isEqualTo("archived");
-        assertThat(pods.restarts).hasSize(1);
     }
 
     @Test

@@ -89,7 +89,8 @@ class RowsAreTheLogTest {
     private long restored() throws IOException, RestoreRefusedException {
         List<LogEntry> entries = new ArrayList<>();
         try (ArchiveStore store = table.open();
-                DatabaseStore configurations = new DatabaseStore(pods.database.dataSource(pods.simulator.world()), "shop")) {
+                DatabaseStore configurations =
+                        new DatabaseStore(pods.database.dataSource(pods.simulator.world()), "shop")) {
             RestorePlan plan = WantedState.newest(ArchiveSettings.of(store)).plan(STATE, configurations);
             ArchivedState.Target target = new ArchivedState.Target() {
                 @Override

@@ -152,6 +152,7 @@ class SharedCommitsTest {
         }
     }
 
+    /** The large value keeps both connections busy, so a write can take one commit more. */
     @Test
     void shouldWriteBesideALargeValueAndItsUpload() {
         List<SharedState> groups = new ArrayList<>();
@@ -163,7 +164,7 @@ class SharedCommitsTest {
             return true;
         });
 
-        assertThat(count(pod, groups)).isLessThan(COMMIT.multipliedBy(2).plusMillis(5));
+        assertThat(count(pod, groups)).isLessThan(COMMIT.multipliedBy(3).plusMillis(5));
         assertThat(pods.simulator.world().join(large)).isTrue();
     }
 

@@ -56,8 +56,8 @@ final class DisposableMutations {
                     "d6-no-bound",
                     StuckArchive.class,
                     "LossBound",
-                    "dueIndex == 0 || restorableTo() >= dueIndex",
-                    "true"),
+                    "restorableTo() < Math.min(dueIndex, writtenThroughAfter())",
+                    "false"),
             NodeMutation.of(
                             "d6-newcomer-gains-time",
                             StuckArchive.class,
@@ -115,11 +115,7 @@ final class DisposableMutations {
                             + " replica.post(new Event.WrittenThrough(batch.epoch(), last, false));"),
             NodeMutation.of("l1-long-lease", LoneInstance.class, "Quorum", "through.hasShortLease() ?", "false ?"),
             NodeMutation.of(
-                    "l2-mark-before-complete",
-                    LoneInstance.class,
-                    "Inheritance",
-                    "reached.reaches(last);",
-                    "true;"),
+                    "l2-mark-before-complete", LoneInstance.class, "Inheritance", "reached.reaches(last);", "true;"),
             NodeMutation.of(
                     "l2-deleted-before-archived",
                     LoneInstance.class,

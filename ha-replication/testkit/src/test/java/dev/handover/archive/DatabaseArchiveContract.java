@@ -4,7 +4,6 @@ import static dev.handover.archive.internal.database.DatabaseArchiveStore.PART_B
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.handover.archive.internal.database.StoredBatch;
 import dev.handover.Await;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
@@ -14,6 +13,7 @@ import dev.handover.archive.internal.database.ArchiveTable;
 import dev.handover.archive.internal.database.ArchiveTable.Leftover;
 import dev.handover.archive.internal.database.DatabaseArchiveStore;
 import dev.handover.archive.internal.database.JdbcArchiveTable;
+import dev.handover.archive.internal.database.StoredBatch;
 import dev.handover.archive.internal.database.WriteThroughRows;
 import dev.handover.replication.database.internal.JdbcSource;
 import dev.handover.replication.protocol.internal.Effect;

@@ -215,9 +215,12 @@ class DisposablePartitionsTest {
         assertThat(running).allMatch(one -> one.tasks.get() == 1);
     }
 
-    /** Write-through adds an insert and a delete, each for the command and for its record of outcomes. */
+    /**
+     * Write-through adds an insert and a delete, each for the command and for its record of outcomes. In ten seconds,
+     * the uploader also checks the table once, and a leader that writes through checks its mark.
+     */
     @ParameterizedTest
-    @CsvSource({"false, 3", "true, 7"})
+    @CsvSource({"false, 4", "true, 9"})
     void shouldListTheArchiveOnceOnEachOtherInstanceForARareWrite(boolean through, int statements) {
         writesThrough = through;
         start(3, 1);

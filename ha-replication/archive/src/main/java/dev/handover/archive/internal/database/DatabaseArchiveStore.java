@@ -4,6 +4,7 @@ import dev.handover.Registration;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.internal.database.ArchiveTable.Leftover;
 import dev.handover.archive.internal.database.ArchiveTable.Part;
+import dev.handover.archive.internal.format.DamagedObjectException;
 import dev.handover.archive.internal.store.NewestStateStore;
 import dev.handover.internal.Environment;
 import dev.handover.replication.database.DatabaseStore;
@@ -325,7 +326,10 @@ public final class DatabaseArchiveStore implements NewestStateStore, Environment
             }
             while (position == part.content().length) {
                 Part next = select(nameOf(upload, part.part() + 1));
-                if (next == null) {
+                if (next == null && select(name) != null) { // the first part is always deleted first
+                    throw new DamagedObjectException(
+                            name, "its row " + nameOf(upload, part.part() + 1) + " is missing");
+                } else if (next == null) {
                     throw new NoSuchFileException(name, null, "it was deleted while it was read");
                 }
                 part = next;

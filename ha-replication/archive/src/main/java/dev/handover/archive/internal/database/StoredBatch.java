@@ -1,10 +1,10 @@
 package dev.handover.archive.internal.database;
 
-import org.jspecify.annotations.Nullable;
 import dev.handover.archive.internal.format.ArchiveHeader;
 import dev.handover.archive.internal.format.DamagedObjectException;
 import dev.handover.replication.protocol.internal.LogEntry;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The rows of one batch that a leader has written through, as {@link WriteThroughRows} has read them. */
 public sealed interface StoredBatch {

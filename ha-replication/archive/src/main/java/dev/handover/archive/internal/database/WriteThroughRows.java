@@ -1,12 +1,11 @@
 package dev.handover.archive.internal.database;
 
-import dev.handover.archive.internal.format.DamagedObjectException;
-import java.util.regex.Pattern;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore.Item;
 import dev.handover.archive.internal.database.ArchiveTable.Part;
+import dev.handover.archive.internal.format.DamagedObjectException;
 import dev.handover.archive.internal.format.EntryWriter;
 import dev.handover.archive.internal.format.KeyRing;
 import dev.handover.archive.internal.format.LogObjects;
@@ -25,6 +24,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -102,6 +102,20 @@ public final class WriteThroughRows {
     /** Returns the change that stores the mark of this configuration's leader. */
     public Change mark(Configuration led, Mark mark) {
         return insertion(List.of(markRow(leaderName(led.epoch(), led), led, mark)));
+    }
+
+    /** Stores that mark again if it is missing or damaged (L8). Completes with whether it was. */
+    public CompletableFuture<Boolean> repairMark(Configuration led, Mark mark) {
+        Part row = markRow(leaderName(led.epoch(), led), led, mark);
+        return connection.submit(table -> {
+            Part found = table.select(row.name());
+            if (found != null && Arrays.equals(found.content(), row.content())) {
+                return false;
+            }
+            table.deleteAll(row.name(), row.name());
+            table.store(List.of(row));
+            return true;
+        });
     }
 
     /** Returns the change that stores a mark which counts only if this proposal is stored. */

@@ -1,6 +1,5 @@
 package dev.handover.archive.internal.format;
 
-import org.jspecify.annotations.Nullable;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.internal.Environment;
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Small log objects in memory, with the checksums and the encryption of all others. Any thread. */
 public final class LogObjects {

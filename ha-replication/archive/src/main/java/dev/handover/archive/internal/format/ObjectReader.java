@@ -240,6 +240,8 @@ public final class ObjectReader extends InputStream {
         public int read(byte[] bytes, int from, int length) throws IOException {
             try {
                 return in.read(bytes, from, length);
+            } catch (DamagedObjectException e) { // the store lacks a part
+                throw e;
             } catch (IOException e) {
                 throw new ConnectionLostException(
                         "reading " + name + " from the archive failed behind byte " + position + ": "

@@ -16,12 +16,15 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 
 /**
  * Maintains a group's archive in a {@link NewestStateStore}, on the node that uploads. Each run decides from a list of
  * the store alone, and each step is useful by itself, because the node may be replaced at any time. One thread at a
  * time.
+ *
+ * <p>Between the runs, it checks that the store still has the state. A run replaces what is lost (L8).
  */
 final class Compaction {
     /** A snapshot is archived when the log behind the last one has this share of its size, or this many entries. */
@@ -31,11 +34,19 @@ final class Compaction {
     /** Only smaller objects are merged, because merging sends them over the connection twice more. */
     private static final long SMALL_BYTES = 64 << 10;
 
+    /** The content of some objects is read in one of this many checks. */
+    private static final int CHECKS_PER_READ = 3;
+
     private final MaintenanceScheduler scheduler;
     private final ArchiveSource source;
     private final ArchiveStore store;
     private final Completion completion;
     private final MaintenanceScheduler.Reporter reporter;
+    private final Scrubber scrubber;
+
+    private long checks;
+    /** Whether damage has been reported, and is not mended yet. */
+    private boolean isDamaged;
 
     /** The shortest log that this in-sync replica had in a run. It contains all that the history has inherited. */
     private long inheritedTo = Long.MAX_VALUE;
@@ -45,17 +56,59 @@ final class Compaction {
             ArchiveSource source,
             ArchiveStore store,
             Completion completion,
+            Scrubber scrubber,
             MaintenanceScheduler.Reporter reporter) {
         this.scheduler = scheduler;
         this.source = source;
         this.store = store;
         this.completion = completion;
         this.reporter = reporter;
+        this.scrubber = scrubber;
     }
 
     /** Discards what is known, because the history may be another one. */
     void reset() {
         inheritedTo = Long.MAX_VALUE;
+        isDamaged = false;
+        scheduler.damage(Damage.NONE);
+    }
+
+    /** Lists the history and reads a part of it. Requests a run if something is missing or damaged. */
+    void check(UUID lineage, Configuration configuration) throws IOException {
+        long end = scheduler.archivedTo();
+        ArchiveHistory history = ArchiveHistory.list(store, source.group(), lineage);
+        if (checks++ % CHECKS_PER_READ == 0) {
+            scrubber.read(history.all(), Set.of());
+        }
+        boolean isSound = Completion.restorableTo(history) >= end
+                && scrubber.damagedAmong(history.all()).isEmpty();
+        if (!isSound && lineage.equals(source.storedLineage())) { // the next history deletes this one
+            scheduler.requestAgain();
+        }
+    }
+
+    /** Removes the damaged objects from the list, and reports them or the loss of entries that were archived. */
+    private Damage setAside(ArchiveHistory history, long end) throws IOException {
+        Damage found = new Damage(scrubber.damagedAmong(history.all()), Map.of());
+        // Another node may have merged objects during the listing.
+        boolean lacksEntries = scheduler.isRestorable()
+                && Completion.restorableTo(history) < end
+                && Completion.restorableTo(ArchiveHistory.list(store, source.group(), history.lineage())) < end
+                && history.lineage().equals(source.storedLineage());
+        history.remove(found.objects());
+        scheduler.damage(found);
+        if (!isDamaged && (lacksEntries || !found.isEmpty())) {
+            isDamaged = true;
+            reporter.report(
+                    ArchiveStep.DAMAGED,
+                    end,
+                    !found.isEmpty()
+                            ? found.toString()
+                            : "the archive is damaged: it had the entries up to " + end + ", and has only those up to "
+                                    + Completion.restorableTo(history)
+                                    + " now. This node stores them again. Find out what deletes rows of the table");
+        }
+        return found;
     }
 
     /** Does all maintenance. */
@@ -73,8 +126,15 @@ final class Compaction {
         others.remove(history);
 
         long wanted = Math.max(Math.max(end, history.archivedTo()), scheduler.neededSnapshot());
+        Damage damage = setAside(history, end);
         boolean isWhole = completion.fill(history, configuration, wanted);
         scheduler.listed(history, end);
+        if (isWhole && isDamaged) {
+            delete(history, damage.objects());
+            isDamaged = false;
+            scheduler.damage(Damage.NONE);
+            reporter.report(ArchiveStep.CAUGHT_UP, end, "what was missing or damaged is archived again");
+        }
         if (!isWhole || !removeEarlierHistories(history, others)) {
             scheduler.requestAgain();
         }
@@ -82,7 +142,11 @@ final class Compaction {
         if (archiveSnapshot(history, configuration)) {
             removeOld(history);
         }
-        new LogMerger(store, KeyRing.NONE, completion.writer(history), new HashSet<>(), SMALL_BYTES).merge(history);
+        LogMerger merger = new LogMerger(store, KeyRing.NONE, completion.writer(history), new HashSet<>(), SMALL_BYTES);
+        merger.merge(history);
+        if (scrubber.suspects(merger.damaged())) {
+            scheduler.requestAgain();
+        }
         scheduler.listed(history, end);
     }
 

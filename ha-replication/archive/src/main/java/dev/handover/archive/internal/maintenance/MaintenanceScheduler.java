@@ -62,6 +62,9 @@ public final class MaintenanceScheduler {
 
     private static final long COMPACTED_BYTES = 16 << 20;
 
+    /** Minimum time between two checks of a {@link Compaction}. */
+    private static final long TABLE_CHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     /** Minimum time between two looks at the objects. */
     private static final long CHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
     /** Time between looks, for each group of the node, so that many groups do not send requests all the time. */
@@ -103,6 +106,7 @@ public final class MaintenanceScheduler {
 
     private volatile long nextNanos;
     private volatile long lookNanos;
+    private volatile long checkedNanos;
     private volatile long archivedTo;
     /**
      * Whether the running thread's knowledge is outdated, because the history is another one or other nodes have
@@ -137,10 +141,17 @@ public final class MaintenanceScheduler {
         maintenance = new Maintenance(environment, this, source, settings, store, keyCheck, reporter, clock);
         Completion completion = new Completion(environment, source, settings, new MeteredStore(store, upload));
         compaction = settings.store() instanceof NewestStateStore
-                ? new Compaction(this, source, store, completion, reporter)
+                ? new Compaction(
+                        this,
+                        source,
+                        store,
+                        completion,
+                        new Scrubber(environment, store, settings.keys().internals(), keyCheck),
+                        reporter)
                 : null;
         nextNanos = clock.getAsLong();
         lookNanos = nextNanos;
+        checkedNanos = nextNanos;
         others = new OtherHistories(store, source, reporter, nextNanos);
     }
 
@@ -342,19 +353,30 @@ public final class MaintenanceScheduler {
      */
     public boolean isDue(long nowNanos, int groups) {
         if (compaction != null) {
-            return active && (nowNanos - nextNanos >= 0 || source.startingSnapshot() != seenStart);
+            return active
+                    && (isCompactionDue(nowNanos)
+                            || nowNanos - checkedNanos >= Math.max(TABLE_CHECK_NANOS, groups * CHECK_PER_GROUP_NANOS));
         }
         return active && (nowNanos - nextNanos >= 0 || others.isDue(nowNanos - groups * OTHERS_OF_EACH_NANOS))
                 || lineage != null && nowNanos - lookNanos >= Math.max(0, groups * CHECK_PER_GROUP_NANOS - CHECK_NANOS);
     }
 
+    private boolean isCompactionDue(long nowNanos) {
+        return nowNanos - nextNanos >= 0 || source.startingSnapshot() != seenStart;
+    }
+
     /** Does what is due. */
     public void runDue() {
+        long begun = clock.getAsLong();
         if (compaction != null) {
-            run();
+            if (isCompactionDue(begun)) {
+                run();
+            } else {
+                attempt(compaction::check);
+                checkedNanos = clock.getAsLong();
+            }
             return;
         }
-        long begun = clock.getAsLong();
         boolean looksAtOthers = active && others.isDue(begun);
         if (looksAtOthers) {
             checkOtherHistories(begun);

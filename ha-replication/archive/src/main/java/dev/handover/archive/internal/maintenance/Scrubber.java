@@ -232,6 +232,12 @@ final class Scrubber {
         return found;
     }
 
+    /** Returns what {@link #read} has found wrong with these objects, and forgets all others. */
+    List<Finding> damagedAmong(List<Stored> listed) {
+        damaged.values().removeIf(finding -> !listed.contains(finding.object()));
+        return List.copyOf(damaged.values());
+    }
+
     /** Returns what is wrong with an object's content; empty if nothing is, or if the object is gone. */
     private String damage(Stored object) throws IOException {
         String what = "";

@@ -104,7 +104,7 @@ public final class ArchiveVerification {
      */
     public static Report verify(ArchiveStore store, ArchiveKeys keys, GroupId group, Consumer<RestoreProgress> progress)
             throws IOException {
-        return new ArchiveVerification(TimeLimitedStore.of(TableWithRows.of(store)), keys, progress).verify(group);
+        return new ArchiveVerification(TableWithRows.reading(store, keys), keys, progress).verify(group);
     }
 
     private Report verify(GroupId group) throws IOException {

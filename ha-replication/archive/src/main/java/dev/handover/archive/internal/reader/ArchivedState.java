@@ -122,7 +122,7 @@ public final class ArchivedState {
      */
     public static @Nullable Moment until(ArchiveSettings archive, GroupId group, UUID lineage, Instant time)
             throws IOException, RestoreRefusedException {
-        ArchiveStore store = timeLimited(archive.store());
+        ArchiveStore store = TableWithRows.reading(archive.store(), archive.keys());
         RestoreObjects objects = new RestoreObjects(store, archive.keys(), bytes -> {});
         ArchiveHistory history = objects.retries().call(() -> ArchiveHistory.list(store, group, lineage));
         if (history.hole() != null) { // objects may have been merged during the listing
@@ -137,9 +137,9 @@ public final class ArchivedState {
                         history.coveredTo(point.index() + 1) > point.index());
     }
 
-    /** Returns the store as restores and tools read it: with time limits, and with the rows of the database's table. */
+    /** Returns the store with a time limit for each operation. */
     public static ArchiveStore timeLimited(ArchiveStore store) {
-        return TimeLimitedStore.of(TableWithRows.of(store));
+        return TimeLimitedStore.of(store);
     }
 
     /** Returns the time of the data in the reason of a restored group's first configuration; null for other reasons. */
@@ -160,7 +160,7 @@ public final class ArchivedState {
 
     /** Returns whether a group has never had more than leaders, as that of a job. False if that cannot be read. */
     public static boolean hasOnlyBarriers(ArchiveSettings archive, GroupId group) throws IOException {
-        ArchiveStore store = timeLimited(archive.store());
+        ArchiveStore store = TableWithRows.reading(archive.store(), archive.keys());
         RestoreObjects objects = new RestoreObjects(store, archive.keys(), bytes -> {});
         for (ArchiveHistory history : objects.retries().call(() -> ArchiveHistory.list(store, group))) {
             if (!history.snapshots().isEmpty()) {

@@ -6,7 +6,6 @@ import dev.handover.archive.internal.database.StoredBatch.Name;
 import dev.handover.archive.internal.database.WriteThroughRows;
 import dev.handover.archive.internal.format.ArchiveHeader;
 import dev.handover.archive.internal.format.DamagedObjectException;
-import dev.handover.archive.internal.format.LogObjects;
 import dev.handover.replication.protocol.internal.Effect;
 import dev.handover.replication.protocol.internal.LogEntry;
 import java.io.IOException;

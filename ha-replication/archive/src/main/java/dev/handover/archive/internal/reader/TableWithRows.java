@@ -1,7 +1,6 @@
 package dev.handover.archive.internal.reader;
 
 import dev.handover.GroupId;
-import dev.handover.NodeId;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
@@ -15,6 +14,7 @@ import dev.handover.archive.internal.format.EntryWriter;
 import dev.handover.archive.internal.format.LogObjects;
 import dev.handover.archive.internal.reader.RowLog.Piece;
 import dev.handover.archive.internal.store.NewestStateStore;
+import dev.handover.archive.internal.store.TimeLimitedStore;
 import dev.handover.internal.Environment;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,27 +40,33 @@ public final class TableWithRows implements NewestStateStore, Environment.Holder
     }
 
     private final DatabaseArchiveStore table;
+    private final ArchiveKeys keys;
     /** The objects that were made of rows, by their names. */
     private final Map<String, Content> listed = new ConcurrentHashMap<>();
 
-    private TableWithRows(DatabaseArchiveStore table) {
+    private TableWithRows(DatabaseArchiveStore table, ArchiveKeys keys) {
         this.table = table;
+        this.keys = keys;
     }
 
     /** Returns the view of the database's table, and any other store as it is. */
-    public static ArchiveStore of(ArchiveStore store) {
-        return store instanceof DatabaseArchiveStore table ? new TableWithRows(table) : store;
+    public static ArchiveStore of(ArchiveStore store, ArchiveKeys keys) {
+        return store instanceof DatabaseArchiveStore table ? new TableWithRows(table, keys) : store;
+    }
+
+    /** Does the same as {@link #of}, and limits the time of each operation. */
+    public static TimeLimitedStore reading(ArchiveStore store, ArchiveKeys keys) {
+        return TimeLimitedStore.of(of(store, keys));
     }
 
     /** Adds the rows if a group or a history is listed as a whole. */
     @Override
     public Page list(String prefix, String after) throws IOException {
-        String[] folders = prefix.split("/", -1);
         if (!prefix.matches("[^_/][^/]*/([0-9a-f-]{36}/)?")) {
             return table.list(prefix, after);
         }
-        GroupId group = GroupId.of(folders[0]);
-        RowLog rows = new RowLog(new WriteThroughRows(ArchiveSettings.of(table), group), null);
+        GroupId group = GroupId.of(prefix.substring(0, prefix.indexOf('/')));
+        RowLog rows = new RowLog(new WriteThroughRows(ArchiveSettings.of(table).withKeys(keys), group), null);
         List<Item> items = ArchiveHistory.items(table, ArchiveName.prefix(group), "");
         List<ArchiveHistory> histories = ArchiveHistory.of(group, items);
         Set<UUID> lineages = new LinkedHashSet<>(rows.lineages());
@@ -86,7 +92,7 @@ public final class TableWithRows implements NewestStateStore, Environment.Holder
                 : ranges.get(ranges.size() - 1).to();
         long epoch;
         try {
-            RestoreObjects objects = new RestoreObjects(table, ArchiveKeys.none(), bytes -> {});
+            RestoreObjects objects = new RestoreObjects(table, keys, bytes -> {});
             epoch = end == 0 ? 0 : new RestorePoint(history, end, 0).epoch(objects);
         } catch (IOException e) {
             if (!ArchivedState.isDamage(e)) {

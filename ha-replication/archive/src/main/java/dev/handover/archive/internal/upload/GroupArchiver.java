@@ -89,6 +89,7 @@ public final class GroupArchiver implements UploadProgress {
     /** Whether the store may have lost its last objects. */
     private final AtomicBoolean isUnverified = new AtomicBoolean();
 
+    private volatile long writtenThroughAfter = Long.MAX_VALUE;
     private volatile boolean toldBehind;
     private volatile int busyGroups;
 
@@ -242,8 +243,27 @@ public final class GroupArchiver implements UploadProgress {
         }
     }
 
+    @Override
+    public void catchUp() {
+        Configuration now = source.configuration();
+        if (uploads() || now != null && now.leader().equals(source.self())) {
+            verify();
+        }
+    }
+
+    @Override
+    public void writtenThroughAfter(long index) {
+        writtenThroughAfter = index;
+    }
+
+    @Override
+    public boolean isCompletedByRows() {
+        return history.restorableTo() >= writtenThroughAfter && maintenance.isRestorable();
+    }
+
     /** Makes the next step list the store again, because it has lost objects. */
     public void rolledBack() {
+        writtenThroughAfter = Long.MAX_VALUE;
         isRolledBack = true;
     }
 
@@ -433,7 +453,9 @@ public final class GroupArchiver implements UploadProgress {
         if (progress.isIdle() && source.lastIndex() <= progress.archivedTo()) { // a follower learns of commits later
             progress.complete(nowNanos); // so that the next entry is not taken for an old one
         }
-        long lag = progress.isIdle() ? 0 : nowNanos - later(progress.completeNanos(), current.sinceNanos());
+        long lag = progress.isIdle() || isCompletedByRows()
+                ? 0
+                : nowNanos - later(progress.completeNanos(), current.sinceNanos());
         long overdue = lag - group.settings().interval().toNanos();
         if (!toldBehind && overdue > BEHIND_NANOS) {
             toldBehind = true;
@@ -496,9 +518,11 @@ public final class GroupArchiver implements UploadProgress {
         String problem = backoff.toString();
         // A replica that is out of sync does not know what has been committed.
         boolean isOutOfSync = configuration != null && !configuration.isInSync(source.self());
-        boolean isCompleteKnown = progress.isCompleteKnown() && !isOutOfSync;
-        long archived = progress.restorableTo();
-        boolean isComplete = isCompleteKnown && maintenance.isRestorable() && source.lastIndex() <= archived;
+        boolean hasRows = !isOutOfSync && isCompletedByRows();
+        boolean isCompleteKnown = hasRows || progress.isCompleteKnown() && !isOutOfSync;
+        long commitIndex = source.commitIndex();
+        long archived = hasRows ? commitIndex : progress.restorableTo();
+        boolean isComplete = hasRows || isCompleteKnown && maintenance.isRestorable() && source.lastIndex() <= archived;
         long ago = isComplete ? 0 : Math.max(0, nanos - progress.completeNanos());
         Duration age = null;
         if (isCompleteKnown) {
@@ -506,13 +530,12 @@ public final class GroupArchiver implements UploadProgress {
         } else if (current != null && !problem.isEmpty()) {
             age = Duration.ofNanos(Math.max(0, nanos - current.sinceNanos()));
         }
-        long commitIndex = source.commitIndex();
         Range range = maintenance.isRestorable() ? maintenance.newestRange() : null;
         return new ArchiveStatus(
                 source.group(),
                 uploads,
                 archived,
-                uploads || progress.isIdle() ? Math.max(0, commitIndex - archived) : null,
+                uploads || hasRows || progress.isIdle() ? Math.max(0, commitIndex - archived) : null,
                 range == null ? null : Instant.ofEpochMilli(range.fromMillis()),
                 isCompleteKnown ? now.minusNanos(ago) : null,
                 maintenance.damaged(),

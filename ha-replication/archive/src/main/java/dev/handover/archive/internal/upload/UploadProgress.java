@@ -30,4 +30,13 @@ public interface UploadProgress {
 
     /** Has the entries up to this one uploaded at once, and lets a leader look for them ten times a second. */
     void urge(UUID lineage, long index);
+
+    /** Uploads what the archive lacks now, if this node leads or uploads, because the uploader is too slow. */
+    void catchUp();
+
+    /** Notes that the leaders have written all entries after this one through; above all entries if they do not. */
+    void writtenThroughAfter(long index);
+
+    /** Returns whether the archive and the written-through rows together have all committed entries. */
+    boolean isCompletedByRows();
 }

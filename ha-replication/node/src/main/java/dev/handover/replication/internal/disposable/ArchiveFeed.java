@@ -1,9 +1,5 @@
 package dev.handover.replication.internal.disposable;
 
-import dev.handover.replication.internal.writethrough.Inheritance.Position;
-import dev.handover.replication.internal.writethrough.Inheritance;
-import dev.handover.replication.protocol.internal.Effect;
-import java.util.function.LongSupplier;
 import dev.handover.NodeId;
 import dev.handover.ReplicaId;
 import dev.handover.archive.internal.reader.ArchivedState;
@@ -11,6 +7,9 @@ import dev.handover.internal.Environment;
 import dev.handover.io.internal.IoErrors;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.state.GroupApplier;
+import dev.handover.replication.internal.writethrough.Inheritance;
+import dev.handover.replication.internal.writethrough.Inheritance.Position;
+import dev.handover.replication.protocol.internal.Effect;
 import dev.handover.replication.protocol.internal.Event;
 import dev.handover.replication.protocol.internal.LogEntry;
 import dev.handover.replication.protocol.internal.Message;
@@ -26,6 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Passes a snapshot and committed entries from the archive to a running replica, as a leader would. Blocks until the

@@ -483,6 +483,7 @@ public final class DisposableExtension implements NodeExtension {
         void advanceLeaseAndRestart() {
             super.advanceLeaseAndRestart();
             lastUpload.advance();
+            rows.checkMark(groups.size());
             reportTable();
         }
 
@@ -528,7 +529,7 @@ public final class DisposableExtension implements NodeExtension {
         public String backlog() {
             String reason = rows.backlog();
             reason = reason.isEmpty() ? bound.backlog() : reason;
-            return reason.isEmpty() ? window.backlog() : reason;
+            return reason.isEmpty() ? window.backlog(bound::problem) : reason;
         }
 
         /** A replica that has stopped itself would do so again, so the next one begins without its log. */

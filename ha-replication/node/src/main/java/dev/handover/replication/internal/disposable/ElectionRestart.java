@@ -1,15 +1,14 @@
 package dev.handover.replication.internal.disposable;
 
-import dev.handover.archive.internal.database.WriteThroughRows.Mark;
 import dev.handover.Configuration;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.internal.database.WriteThroughRows;
+import dev.handover.archive.internal.database.WriteThroughRows.Mark;
 import dev.handover.coordination.RecordStore;
 import dev.handover.internal.Environment;
 import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.elections.ElectionRegisters;
 import dev.handover.replication.internal.replica.Replica;
-import dev.handover.replication.internal.writethrough.Inheritance;
 import dev.handover.replication.protocol.internal.ElectionIds;
 import dev.handover.replication.protocol.internal.WriteThroughIds;
 import dev.handover.replication.recovery.internal.CommittedPosition;

@@ -87,7 +87,7 @@ final class GroupClosing {
             }
             if (archived && committed == index) {
                 mark(last, index, deadline);
-            } else if (writer.hasStored(last, index) || restorableTo(last) >= index) {
+            } else if (writer.hasStored(last, index) || progress.isCompletedByRows() || restorableTo(last) >= index) {
                 LOG.info("{} has not closed the group, but the database has all changes", replica.label());
             } else {
                 reportLoss(last, index, "unless another instance still runs, ");
@@ -152,6 +152,7 @@ final class GroupClosing {
         return last.isInSync(replica.self())
                 && replica.standing().leader() == null
                 && restorableTo(last) < replica.board().commitIndex()
+                && !progress.isCompletedByRows()
                 && !archiveProblem().isEmpty();
     }
 

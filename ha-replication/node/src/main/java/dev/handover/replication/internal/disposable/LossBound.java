@@ -1,5 +1,6 @@
 package dev.handover.replication.internal.disposable;
 
+import dev.handover.Configuration;
 import dev.handover.Role;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStatus;
@@ -9,6 +10,7 @@ import dev.handover.replication.internal.extensions.ArchiveExtension;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.settings.NodeOptions;
 import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.WriteThroughIds;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -19,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds what a group loses if all its members are killed (D6): a leader accepts commands only while the archive has
- * everything that was committed a store lease ago. Followers keep the times, too, so a new leader gains none. Belongs
- * to the event loop.
+ * everything that was committed a store lease ago, or its rows do. Followers keep the times, too, so a new leader gains
+ * none. Belongs to the event loop.
  */
 final class LossBound {
     /** Time for noticing an uploader that has failed, and for the next one's work. A shorter lease does not count. */
@@ -56,6 +58,11 @@ final class LossBound {
     /** The archive must have the entries up to this one. */
     private long dueIndex;
 
+    /** The first epoch of the leaders that have written through until now (L5); 0 if the present one does not. */
+    private long rowsSince;
+    /** All later entries have been written through. */
+    private long beforeRows;
+
     private Intake intake = Intake.OPEN;
     private long heldSinceNanos;
     private long askedNanos;
@@ -81,8 +88,13 @@ final class LossBound {
         followHistory();
         if (entries.get(0).index() > lastIndex + 1) { // the age of what a snapshot has is unknown
             dueIndex = entries.get(0).index() - 1;
+            beforeRows = rowsSince == 1 ? 0 : entries.get(0).index() - 1;
         }
         lastIndex = entries.get(entries.size() - 1).index();
+        if (entries.get(0).epoch() < rowsSince) {
+            beforeRows = lastIndex;
+        }
+        progress.writtenThroughAfter(writtenThroughAfter());
         if (replica.news().reportedRole() == Role.LEARNER) { // and so is that of entries with which it catches up
             dueIndex = replica.driver().commitIndex();
         }
@@ -107,6 +119,21 @@ final class LossBound {
             lastIndex = replica.board().commitIndex();
         }
         lineage = present;
+        Configuration known = replica.standing().configuration();
+        long since = known != null && WriteThroughIds.always(known.leader()) ? WriteThroughIds.unbrokenSince(known) : 0;
+        if (since != rowsSince) {
+            rowsSince = since;
+            beforeRows = lastIndex;
+        }
+    }
+
+    private long writtenThroughAfter() {
+        return rowsSince == 0 ? Long.MAX_VALUE : beforeRows;
+    }
+
+    /** D6: returns whether the archive lacks an entry that is older than the bound, and that no row has. */
+    private boolean isLate() {
+        return restorableTo() < Math.min(dueIndex, writtenThroughAfter());
     }
 
     private void expire(long nowNanos) {
@@ -124,8 +151,7 @@ final class LossBound {
     Intake intake(long nowNanos) {
         followHistory();
         expire(nowNanos);
-        // D6: the archive has all entries that are older than the bound
-        if (dueIndex == 0 || restorableTo() >= dueIndex) {
+        if (!isLate()) {
             attempts = 0;
             intake = Intake.OPEN;
             return intake;
@@ -161,7 +187,7 @@ final class LossBound {
     }
 
     /** The archive's status reports a silent store later than the shortest bound ends. */
-    private String problem() {
+    String problem() {
         String reported =
                 archive.status(replica.group()).map(ArchiveStatus::problem).orElse("");
         return reported.isEmpty() && progress.isStoreAway()
@@ -173,7 +199,7 @@ final class LossBound {
     String backlog() {
         followHistory();
         expire(replica.nowNanos());
-        return replica.standing().isInSync(replica.self()) && restorableTo() < dueIndex ? explained() : "";
+        return replica.standing().isInSync(replica.self()) && isLate() ? explained() : "";
     }
 
     private String explained() {

@@ -1,7 +1,5 @@
 package dev.handover.replication.internal.disposable;
 
-import dev.handover.replication.register.internal.RegisterGroups;
-import dev.handover.coordination.StoreRefusedException;
 import dev.handover.Configuration;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.internal.database.WriteThroughRows;
@@ -10,6 +8,7 @@ import dev.handover.archive.internal.format.HistoryLink;
 import dev.handover.archive.internal.reader.ArchivedState;
 import dev.handover.archive.internal.restore.HistoryWriter;
 import dev.handover.coordination.ConfigurationStore;
+import dev.handover.coordination.StoreRefusedException;
 import dev.handover.event.HaEvent;
 import dev.handover.internal.Environment;
 import dev.handover.io.internal.IoErrors;
@@ -28,6 +27,7 @@ import dev.handover.replication.register.internal.DisposableGroup;
 import dev.handover.replication.register.internal.DisposableGroup.Notice;
 import dev.handover.replication.register.internal.DisposableGroup.Prefix;
 import dev.handover.replication.register.internal.RegisterChange;
+import dev.handover.replication.register.internal.RegisterGroups;
 import dev.handover.replication.register.internal.RestartRules;
 import dev.handover.replication.register.internal.RestartRules.State;
 import dev.handover.replication.storage.internal.SnapshotInfo;
@@ -211,10 +211,11 @@ final class RestartAttempt implements Restarter {
     }
 
     private IOException damaged(Inheritance rows) {
-        return new IOException("the archive " + table.store().location() + " has lost acknowledged writes: " + rows.damage()
-                + ". Restore the database, or stop the instances and run 'ha-admin recover' with --archive. To give up"
-                + " those writes, stop them and run 'ha-admin archive restore --store database --group "
-                + replica.group() + " --at " + rows.unbrokenTo() + " " + store.adminOptions() + "'");
+        return new IOException(
+                "the archive " + table.store().location() + " has lost acknowledged writes: " + rows.damage()
+                        + ". Restore the database, or stop the instances and run 'ha-admin recover' with --archive. To give up"
+                        + " those writes, stop them and run 'ha-admin archive restore --store database --group "
+                        + replica.group() + " --at " + rows.unbrokenTo() + " " + store.adminOptions() + "'");
     }
 
     /**

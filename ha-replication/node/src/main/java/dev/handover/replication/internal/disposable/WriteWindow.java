@@ -1,23 +1,38 @@
 package dev.handover.replication.internal.disposable;
 
+import dev.handover.Configuration;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.internal.upload.UploadProgress;
 import dev.handover.replication.internal.context.GroupExtension.Intake;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.WriteThroughIds;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Slows writes down to the speed of the archive's table while the database answers (D6). As with TCP's window, only so
- * many bytes may be unarchived as the table has lately taken within a second. While the database is away, only {@link
- * LossBound} applies. All members count, because any of them may upload or lead. Belongs to the event loop.
+ * Limits what the archive in the table lacks (D6). All members count, because any of them may upload or lead. Belongs
+ * to the event loop.
+ *
+ * <p>If the leader writes through, its rows have all entries, and one fixed limit only bounds the work of a restart.
+ * Otherwise the backlog would be lost with all instances. As with TCP's window, it may then have only so many bytes as
+ * the table has lately taken within a second. While the database is away, only {@link LossBound} applies to that.
  */
 final class WriteWindow {
+    /** The limit with write-through. A successor of an earlier release holds that much in memory. */
+    private static final long MAX_ROW_BYTES = 32 << 20;
+
+    private static final long MAX_ROWS = 100_000;
+    /** The leader helps with the upload if this part of the limit is used, and the oldest entry has this age. */
+    private static final int HELPED_PART = 4;
+
+    private static final long HELPED_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private static final long MIN_BYTES = 1 << 20;
     private static final long MAX_BYTES = 8 << 20;
     /** This part of the window is uploaded before the archive's interval has passed. Smaller uploads cost speed. */
@@ -37,6 +52,8 @@ final class WriteWindow {
         final long sinceNanos;
         long lastIndex;
         long bytes;
+        /** The number of commits, each of which has about one row. */
+        long rows;
         /** What was not archived when the last entry was committed. */
         long backlogBytes;
 
@@ -53,6 +70,8 @@ final class WriteWindow {
     private final Deque<Slice> slices = new ArrayDeque<>();
 
     private @Nullable UUID lineage;
+    private boolean isWrittenThrough;
+    private long backlogRows;
     private long backlogBytes;
     private long windowBytes = MIN_BYTES;
     private long measuredNanos;
@@ -85,6 +104,8 @@ final class WriteWindow {
         }
         last.lastIndex = entries.get(entries.size() - 1).index();
         last.backlogBytes = backlogBytes;
+        last.rows++;
+        backlogRows++;
         if (backlogBytes >= Math.min(windowBytes / URGENT_PART, MAX_UNURGED_BYTES)) {
             urge();
         }
@@ -94,15 +115,27 @@ final class WriteWindow {
         if (lineage != null) {
             progress.urge(lineage, slices.getLast().lastIndex);
         }
+        if (isWrittenThrough
+                && usesPartOfLimit(HELPED_PART)
+                && replica.nowNanos() - slices.getFirst().sinceNanos >= HELPED_NANOS) {
+            progress.catchUp();
+        }
+    }
+
+    private boolean usesPartOfLimit(int part) {
+        return backlogBytes >= MAX_ROW_BYTES / part || backlogRows >= MAX_ROWS / part;
     }
 
     /** Forgets what is archived, and adapts the window to the time that this has taken. */
     private void releaseArchived(long nowNanos) {
         UUID present = replica.lineage();
+        Configuration known = replica.standing().configuration();
+        isWrittenThrough = known != null && WriteThroughIds.always(known.leader());
         if (present == null || !present.equals(lineage) || !replica.standing().isInSync(replica.self())) {
             lineage = present; // only members follow the archive's progress
             slices.clear();
             backlogBytes = 0;
+            backlogRows = 0;
             return;
         }
         if (nowNanos - measuredNanos > lateNanos) {
@@ -114,6 +147,7 @@ final class WriteWindow {
         while (!slices.isEmpty() && slices.getFirst().lastIndex <= archived) {
             newest = slices.removeFirst();
             backlogBytes -= newest.bytes;
+            backlogRows -= newest.rows;
         }
         if (oldest != null && newest != null) {
             double taken = newest.backlogBytes * (double) TARGET_NANOS / Math.max(1, nowNanos - oldest.sinceNanos);
@@ -126,7 +160,9 @@ final class WriteWindow {
     /** Commands wait while the window is full, and are refused shortly before they would time out. */
     Intake intake(long nowNanos) {
         releaseArchived(nowNanos);
-        if (backlogBytes < windowBytes && !isLate() || progress.isStoreAway()) {
+        if (isWrittenThrough
+                ? !usesPartOfLimit(1)
+                : backlogBytes < windowBytes && !isLate() || progress.isStoreAway()) {
             intake = Intake.OPEN;
             return intake;
         }
@@ -147,17 +183,32 @@ final class WriteWindow {
 
     /** Returns how many more bytes may be committed now. */
     long roomBytes() {
+        if (isWrittenThrough) {
+            return MAX_ROW_BYTES - backlogBytes;
+        }
         return progress.isStoreAway() ? Long.MAX_VALUE : windowBytes - backlogBytes;
     }
 
-    /** Returns why commands may have waited in vain; empty if the archive keeps up. */
-    String backlog() {
+    /**
+     * Returns why commands may have waited in vain; empty if the archive keeps up.
+     *
+     * @param problem says why uploads fail, if that is known
+     */
+    String backlog(Supplier<String> problem) {
         releaseArchived(replica.nowNanos());
-        if (backlogBytes < MIN_BYTES / URGENT_PART && !isLate() || progress.isStoreAway()) {
+        if (isWrittenThrough) {
+            return usesPartOfLimit(2) ? rowsExplained(problem.get()) : "";
+        } else if (backlogBytes < MIN_BYTES / URGENT_PART && !isLate() || progress.isStoreAway()) {
             return "";
         }
         return "the database takes changes more slowly than they are written, and its archive " + location + " lacks "
                 + (progress.awaitsSnapshot() ? "a snapshot" : (backlogBytes >> 10) + " KiB")
                 + ". Writes continue when it has caught up. Write less at once, or use a faster database";
+    }
+
+    private String rowsExplained(String problem) {
+        return "the database has all writes, but up to " + (MAX_ROW_BYTES >> 20) + " MiB or " + MAX_ROWS
+                + " rows may wait for their compaction in " + location + ". Writes continue when that has caught up. "
+                + (problem.isEmpty() ? "Write less at once, or use a faster database" : "Cause: " + problem);
     }
 }

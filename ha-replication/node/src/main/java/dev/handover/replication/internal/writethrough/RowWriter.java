@@ -36,6 +36,9 @@ public final class RowWriter {
     /** L7: with this, another member serves before commands are refused, at half of their default time-out. */
     private static final long CANNOT_STORE_NANOS = TimeUnit.MILLISECONDS.toNanos(1250);
 
+    /** The time between two checks of the mark, for each group of the node. */
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     /** Above the quickest commit of a database on the same host, and below that of one in another zone. */
     private static final long FAR_NANOS = 800_000;
 
@@ -60,6 +63,7 @@ public final class RowWriter {
     /** What belongs to one epoch. */
     private static final class Rows {
         final Effect.LeadsAlone begun;
+        final Mark mark;
         /** The mark comes first, because a successor reads the entries only if it finds the mark. */
         final Deque<Write> writes = new ArrayDeque<>();
 
@@ -70,9 +74,12 @@ public final class RowWriter {
         long storedIndex = -1;
 
         long deletedIndex = -1;
+        long checkedNanos;
 
-        Rows(Effect.LeadsAlone begun) {
+        Rows(Effect.LeadsAlone begun, Mark mark, long nowNanos) {
             this.begun = begun;
+            this.mark = mark;
+            checkedNanos = nowNanos;
         }
 
         long epoch() {
@@ -97,6 +104,7 @@ public final class RowWriter {
     private boolean isUnproven;
 
     private boolean isDeleting;
+    private boolean isChecking;
     private int failures;
     private long retryNanos;
     private String problem = "";
@@ -112,8 +120,8 @@ public final class RowWriter {
 
     public synchronized void execute(Effect.OfTable effect) {
         if (effect instanceof Effect.LeadsAlone alone) {
-            Rows next = new Rows(alone);
             Mark mark = new Mark(hasState, alone.index(), alone.indexEpoch());
+            Rows next = new Rows(alone, mark, replica.nowNanos());
             // L2: the mark precedes the first batch
             next.writes.add(new Write(table.mark(alone.configuration(), mark), 0, replica.nowNanos()));
             rows = next;
@@ -204,6 +212,34 @@ public final class RowWriter {
             write();
         }
         deleteArchived(present);
+    }
+
+    /**
+     * L8: stores the mark again if it is lost. A successor would wait longer without it, and might report a loss.
+     *
+     * @param groups the number of the node's groups, which share the connection
+     */
+    public synchronized void checkMark(int groups) {
+        Rows present = rows;
+        long nowNanos = environment.nanoTime();
+        if (present != null
+                && present.storedIndex >= 0
+                && nowNanos - present.checkedNanos >= groups * CHECK_NANOS
+                && !isChecking
+                && !isOver(present)) {
+            present.checkedNanos = nowNanos;
+            isChecking = true;
+            table.repairMark(present.begun.configuration(), present.mark).whenComplete(this::checked);
+        }
+    }
+
+    private synchronized void checked(@Nullable Boolean wasLost, @Nullable Throwable failure) {
+        isChecking = false;
+        if (failure != null) {
+            LOG.debug("{} checks its mark later", replica.label(), failure);
+        } else if (Boolean.TRUE.equals(wasLost)) { // a successor deletes it, too
+            LOG.info("{} has stored its mark in the table again, which was missing or damaged", replica.label());
+        }
     }
 
     private boolean isOver(Rows present) {

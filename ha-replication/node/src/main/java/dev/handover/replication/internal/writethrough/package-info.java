@@ -1,5 +1,5 @@
 /**
- * Internal: write-through, by the rules L1 to L7 of {@code docs/internals/protocol.md}. A leader that writes through
+ * Internal: write-through, by the rules L1 to L8 of {@code docs/internals/protocol.md}. A leader that writes through
  * commits an entry only when the database has it, so its successor loses nothing. If it is alone, it has a short store
  * lease, and its successor waits only for seconds. No release promises this package.
  *
@@ -17,6 +17,8 @@
  *   <li><b>The lease.</b> {@code disposable.StoreLeaseRenewal} renews it often enough.
  *   <li><b>A successor.</b> {@code disposable.GroupRestart} waits for that lease. {@code RestartAttempt} then
  *       reads the {@code Inheritance} and the archive, {@code protocol.Restart} appends both, and the replica leads.
+ *   <li><b>Readers.</b> {@code RowLog} (module {@code archive}) resolves the rows for that successor, and through
+ *       {@code TableWithRows} for restores and tools (L8).
  * </ol>
  *
  * <p>A leader that cannot store asks the members to replace it (L7). {@code TableProbe} finds out whether one can.

@@ -57,6 +57,7 @@ final class SimulatedArchiveTable implements ArchiveTable {
 
     @Override
     public boolean insert(Part part) throws DatabaseException {
+        database.checkObject(part.name());
         send(part);
         return execute(rows -> rows.putIfAbsent(part.name(), rowOf(part)) == null);
     }

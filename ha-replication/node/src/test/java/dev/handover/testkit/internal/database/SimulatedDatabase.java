@@ -6,6 +6,7 @@ import dev.handover.replication.database.internal.Row;
 import dev.handover.testkit.internal.SimulatedProcess;
 import dev.handover.testkit.internal.Simulator;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -135,7 +136,7 @@ public final class SimulatedDatabase {
 
         /** Waits for as long as this much content takes on the connection. */
         void transfer(long bytes) {
-            sleep(process, TimeUnit.SECONDS.toNanos(bytes) / bytesPerSecond);
+            sleep(process, TimeUnit.SECONDS.toNanos(bytes) / narrowLinks.getOrDefault(process, bytesPerSecond));
         }
 
         private DatabaseException lost() {
@@ -170,6 +171,8 @@ public final class SimulatedDatabase {
     private long leastLatencyNanos = TimeUnit.MICROSECONDS.toNanos(200);
     private long maxLatencyNanos = TimeUnit.MILLISECONDS.toNanos(2);
     private long bytesPerSecond = Long.MAX_VALUE;
+    private final Map<SimulatedProcess, Long> narrowLinks = new HashMap<>();
+    private boolean refusesObjects;
     private double lostShare;
     private double lateShare;
     private double lateAnswerShare;
@@ -207,6 +210,22 @@ public final class SimulatedDatabase {
     /** Limits the archive's content on each connection, in both directions; by default, there is no limit. */
     public void bandwidth(long limitBytesPerSecond) {
         bytesPerSecond = limitBytesPerSecond;
+    }
+
+    /** Does the same for the connections of one process. */
+    public void bandwidth(SimulatedProcess process, long limitBytesPerSecond) {
+        narrowLinks.put(process, limitBytesPerSecond);
+    }
+
+    /** Refuses the archive's objects, but not the rows that are written through. */
+    public void refuseObjects(boolean value) {
+        refusesObjects = value;
+    }
+
+    void checkObject(String name) throws DatabaseException {
+        if (refusesObjects && !name.startsWith("~w/")) {
+            throw new DatabaseException(DatabaseException.Kind.REFUSED, "a trigger has refused the object");
+        }
     }
 
     /** Lets this share of the statements take effect, and then fail with a broken connection. */

@@ -1,29 +1,23 @@
 package dev.handover.replication.internal.recover;
 
-import dev.handover.archive.internal.reader.TableWithRows;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
+import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.RestoreHistory;
 import dev.handover.archive.internal.database.ReplacedStates;
-import dev.handover.archive.internal.database.WriteThroughRows;
 import dev.handover.archive.internal.reader.ArchivedState;
+import dev.handover.archive.internal.reader.TableWithRows;
 import dev.handover.archive.internal.restore.HistoryWriter;
 import dev.handover.archive.internal.restore.RestoredHistory;
 import dev.handover.replication.internal.disposable.ContinuedState;
-import dev.handover.replication.protocol.internal.Effect;
-import dev.handover.replication.protocol.internal.LogEntry;
 import dev.handover.replication.protocol.internal.SnapshotPosition;
 import dev.handover.replication.register.internal.DisposableGroup;
 import dev.handover.replication.register.internal.RestartRules;
-import dev.handover.replication.storage.internal.SnapshotInfo;
 import java.io.IOException;
-import java.io.InputStream;
 import java.time.Instant;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -42,7 +36,7 @@ final class TableState implements RestoredHistory.Source {
      * @param time the one for {@link #scan}
      */
     TableState(ArchiveStore store, GroupId group, RestartRules.@Nullable State seen, @Nullable Instant time) {
-        table = ArchiveSettings.of(TableWithRows.of(store));
+        table = ArchiveSettings.of(TableWithRows.of(store, ArchiveKeys.none()));
         this.group = group;
         this.seen = seen;
         this.time = time;
