@@ -84,8 +84,10 @@ final class OverviewText {
                                 + release.text("service")
                         : "no way back: " + release.text("obstacle"));
         if (release.has("step")) {
-            content.add(release.text("from") + " to " + release.text("to") + ": " + release.text("step") + ", "
-                    + (release.has("left") ? duration(release.number("left")) + " left" : relative(release, "at"))
+            String time = !release.has("left")
+                    ? relative(release, "at")
+                    : release.number("left") == 0 ? "waits for a decision" : duration(release.number("left")) + " left";
+            content.add(release.text("from") + " to " + release.text("to") + ": " + release.text("step") + ", " + time
                     + "; " + release.text("reason"));
         }
         table("signals")

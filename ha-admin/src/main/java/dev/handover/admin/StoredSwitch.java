@@ -106,12 +106,19 @@ final class StoredSwitch {
                 .toList();
     }
 
+    /** Returns the time-out of the present step; for the bake, the one that applies with new errors. */
+    Duration timeout() {
+        String step = text("switch.step");
+        return Duration.ofMillis(Math.max(
+                number("plan.millis." + step, 3 * bakeTime().toMillis()),
+                step.equals(SwitchStep.BAKE.name()) ? number("plan.errorMillis", 0) : 0));
+    }
+
     /** Returns how long the present step can take, even if another instance has to begin it again. */
     Duration longestStep() {
-        long millis =
-                number("plan.millis." + text("switch.step"), 3 * bakeTime().toMillis());
-        return Duration.ofMillis(
-                        2 * millis + (text("plan.holdBefore").isEmpty() ? 0 : number("plan.approvalMillis", 0)))
+        return timeout()
+                .multipliedBy(2)
+                .plusMillis(text("plan.holdBefore").isEmpty() ? 0 : number("plan.approvalMillis", 0))
                 .plusMinutes(1);
     }
 

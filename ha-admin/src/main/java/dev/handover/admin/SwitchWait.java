@@ -58,10 +58,15 @@ record SwitchWait(ConfigurationStore store, String service, Output output) {
         }
     }
 
-    private static String progress(StoredSwitch record, Duration waited) {
+    private String progress(StoredSwitch record, Duration waited) {
         SwitchStep step = record.last().map(Step::step).orElse(SwitchStep.PREPARE);
+        String bake = " of at least " + record.bakeTime().toSeconds() + " s";
+        if (waited.compareTo(record.bakeTime()) > 0) {
+            bake += "; a doubt can prolong it to " + record.timeout().toSeconds() + " s, and 'switch --service "
+                    + service + "' names it";
+        }
         return step + " for " + waited.toSeconds() + " s"
-                + (step == SwitchStep.BAKE ? " of at least " + record.bakeTime().toSeconds() + " s" : "")
+                + (step == SwitchStep.BAKE ? bake : "")
                 + (record.approvals().isEmpty() ? "" : "; " + record.approvals() + " will need --approve");
     }
 

@@ -25,10 +25,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Simulated
@@ -108,6 +111,49 @@ class SwitchCommandTest {
             }
             blue.close();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10,4,ROLLED_BACK", "1000,0,COMMITTED"})
+    void shouldWaitWhileNewErrorsProlongTheBake(int failsEvery, int code, String outcome) throws Exception {
+        try (AdminCluster cluster =
+                new AdminCluster(SimulatedTests.directory()).withStore(List.of("--voters", voters))) {
+            cluster.start("a", "b", "c");
+            BlueGreen blue = quiet(cluster.node("a"), "blue", number -> false);
+            Await.until("blue is live", blue::isLive);
+            quiet(cluster.node("b"), "green", number -> number % failsEvery == 2);
+            TestThread<Ran> release = TestThread.call(() -> ask("orders", "--to", "green", "--wait"));
+            TestEnvironment.current().sleep(Duration.ofSeconds(60).toNanos());
+            assertThat(ask("orders").out()).contains("more errors in GET /pay prolong the bake, to at most 200 s");
+            TestEnvironment.current().sleep(Duration.ofSeconds(150).toNanos());
+
+            Ran released = release.get();
+
+            assertThat(released.code()).as(released.toString()).isEqualTo(code);
+            assertThat(released.err()).contains("BAKE for 190 s of at least 10 s; a doubt can prolong it to 200 s");
+            assertThat(released.out()).contains(outcome);
+        }
+    }
+
+    /** Starts a colour that gets a request every three seconds while it is live. */
+    private static BlueGreen quiet(HaNode node, String colour, IntPredicate fails) {
+        TrafficMonitor traffic = new TrafficMonitor();
+        BlueGreen service = BlueGreen.builder(node, "orders")
+                .colour(colour)
+                .version(colour)
+                .traffic(traffic)
+                .tick(Duration.ofMillis(500))
+                .plans(to -> SwitchPlan.to(to)
+                        .withBakeTime(Duration.ofSeconds(10))
+                        .withErrorTimeout(Duration.ofSeconds(200)))
+                .start();
+        AtomicInteger requests = new AtomicInteger();
+        TestEnvironment.current().timers().every(3, TimeUnit.SECONDS, () -> {
+            if (service.isLive()) {
+                traffic.record("GET /pay", 1_000_000, fails.test(requests.incrementAndGet()));
+            }
+        });
+        return service;
     }
 
     @Test
@@ -299,6 +345,7 @@ class SwitchCommandTest {
                         "the wait ends",
                         () -> !String.valueOf(green.snapshot().verdict()).contains(problem));
             }
+                .takeOver(true)
             assertThat(release.get().err()).contains("waiting: blue still finishes a run of billing on a");
             assertThat(release.get().err()).contains(goesBack ? "do not stop blue" : "you may stop it");
             assertThat(release.get().code()).isEqualTo(goesBack ? 4 : 0);
@@ -345,7 +392,6 @@ class SwitchCommandTest {
                 .colour(colour)
                 .version(colour)
                 .traffic(requests())
-                .takeOver(true)
                 .initiallyLive("blue")
                 .plans(to -> SwitchPlan.to(to)
                         .withBakeTime(Duration.ofSeconds(15))

@@ -83,6 +83,8 @@ class BlueGreenPropertyTest {
             assertThat(get(blue, "/orders").headers().firstValue("Connection")).isEmpty();
             assertThat(get(green, "/orders").headers().firstValue("Connection")).hasValue("close");
 
+            assertThat(blue.getBean(BlueGreen.class).plan("green").errorTimeout())
+                    .hasMinutes(15);
             assertThat(switchTo(green, true).reason()).contains("more errors in GET /orders");
             checkSwitchedBreaker(blue, green);
             assertThat(get(green, TRAFFIC).statusCode()).isEqualTo(200);

@@ -53,12 +53,26 @@ record Comparison(SwitchAnalysis analysis, Switching current, Evidence evidence)
         if (parts.verdict() == Verdict.FAIL) {
             return new Finding(
                     Verdict.FAIL, (whole.verdict() == Verdict.FAIL ? whole.reason() + "; " : "") + parts.reason());
-        } else if (whole.verdict() == Verdict.FAIL || parts.reason().isEmpty()) {
+        } else if (whole.verdict() == Verdict.FAIL) {
             return whole;
         }
-        return new Finding(
-                whole.verdict() == Verdict.PASS ? parts.verdict() : Verdict.UNDECIDED,
-                whole.reason() + "; " + parts.reason());
+        String reason = whole.reason() + (parts.reason().isEmpty() ? "" : "; " + parts.reason());
+        return whole.verdict() == Verdict.PASS ? new Finding(parts.verdict(), reason) : undecided(reason);
+    }
+
+    /** Returns the finding for a doubt that fails the version if it remains until the time-out. */
+    Finding undecided(String reason) {
+        Duration timeout = current.plan().timeout(SwitchStep.BAKE);
+        return evidence.inStepNanos() < timeout.toNanos()
+                ? new Finding(Verdict.UNDECIDED, reason)
+                : new Finding(Verdict.FAIL, "undecided after " + timeout + ": " + reason);
+    }
+
+    /** Returns how long the verdict can stay open. */
+    Duration longest() {
+        return reports(current.to()).anyMatch(report -> report.signals().hasFailures())
+                ? current.plan().longestBake()
+                : current.plan().timeout(SwitchStep.BAKE);
     }
 
     /** Returns the worst episode of a breaker that was not open in the old version, too. */

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each rule returns a {@link Difference}, and the strongest one decides. A certain difference fails the version at
  * once. A weaker one leaves the verdict open, so that the bake collects more work. At the time-out, a lasting
- * difference fails the version, and a merely possible one passes as inconclusive.
+ * difference fails the version, and a merely possible one passes as inconclusive. Only {@link NewErrors} keep the
+ * verdict open beyond the time-out.
  *
  * <p>Beside an application's own analysis, only refusals and the errors of single signals count.
  */
@@ -79,9 +80,19 @@ final class SignalAnalysis {
                     .or(listeners.judgeTogether(reported))
                     .or(silence(missing, settings.minRequests(), isDelayed));
         }
+        boolean isLast = baked.compareTo(plan.longestBake()) >= 0;
+        Difference errors = Stream.of(jobs, listeners, routes)
+                .map(group -> group.judgeWholeBake(signals, isLast))
+                .reduce(Difference.NONE, Difference::or);
+        worst = worst.or(errors);
         if (worst.isAtLeast(timedOut ? Strength.LASTING : Strength.CERTAIN)) {
             boolean mayExplain = breakers.isAtLeast(Strength.POSSIBLE) && !worst.equals(breakers);
             return new Finding(Verdict.FAIL, worst + (mayExplain ? "; " + breakers.what() : ""));
+        } else if (errors.isAtLeast(Strength.POSSIBLE) && !isLast) {
+            return new Finding(
+                    Verdict.UNDECIDED,
+                    summary(errors.what() + " prolong the bake, to at most "
+                            + plan.longestBake().toSeconds() + " s"));
         }
         boolean isOpen = worst.isAtLeast(Strength.POSSIBLE);
         return new Finding(

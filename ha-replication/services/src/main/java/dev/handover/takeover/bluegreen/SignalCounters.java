@@ -16,6 +16,9 @@ final class SignalCounters {
     static final int MAX_ROUTES = 400;
 
     static final int MAX_JOBS = 100;
+    /** Number of slices that the signals share if more than their latest ones are needed. */
+    private static final int MAX_SLICES = 3600;
+
     private static final int LONGEST_NAME = 100;
 
     /** Length of a slice outside the bake time. */
@@ -169,9 +172,15 @@ final class SignalCounters {
         return since;
     }
 
+    /** Only {@link NewErrors} need more than the latest slices, so a version without failures reports no more. */
     synchronized Map<String, List<Slice>> slices() {
+        List<Outcomes> used =
+                sinceMark().values().stream().filter(one -> one.all() > 0).toList();
+        int most = used.stream().anyMatch(one -> one.failed() > 0)
+                ? Math.max(Slice.WINDOW, MAX_SLICES / used.size())
+                : Slice.WINDOW;
         Map<String, List<Slice>> slices = new TreeMap<>();
-        counters.forEach((name, counter) -> slices.put(name, counter.slices(closedNanos, this::index)));
+        counters.forEach((name, counter) -> slices.put(name, counter.slices(most, closedNanos, this::index)));
         slices.values().removeIf(List::isEmpty);
         return slices;
     }

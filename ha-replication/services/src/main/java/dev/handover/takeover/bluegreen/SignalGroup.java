@@ -24,9 +24,13 @@ import org.jspecify.annotations.Nullable;
 final class SignalGroup {
     /** Accepted probability of a false alarm, however many signals there are. */
     static final double FALSE_ALARMS = 0.004;
+    /** A test that is made once needs this much less log likelihood than a repeated one, for the same probability. */
+    private static final double ONE_LOOK = 2;
     /** Increase of one signal's share of failures that does not matter. */
     static final double ERROR_MARGIN = 0.05;
-    /** The same for its share of slow slices. */
+    /** The same for all signals together. */
+    private static final double POOLED_MARGIN = ThresholdAnalysis.defaults().errorMargin();
+    /** The same for one signal's share of slow slices. */
     private static final double SLOW_MARGIN = 0.3;
     /** Increase of a share, even over the worst slice, that leaves no doubt. */
     private static final double DECISIVE_MARGIN = 0.6;
@@ -97,7 +101,7 @@ final class SignalGroup {
             errors = strengthOfErrors(
                     allErrors,
                     errors(signals, true),
-                    ThresholdAnalysis.defaults().errorMargin(),
+                    POOLED_MARGIN,
                     Math.max(Series.RELIABLE_COUNT, before.latest().admitted()));
             if (errors != Strength.CERTAIN && fresh.sinceAll(signals).served() == 0 && sum.exceeds(DECISIVE_MARGIN)) {
                 errors = neverSucceeded && isBusy && reported.compareTo(LONGEST_OUTAGE) >= 0
@@ -109,6 +113,40 @@ final class SignalGroup {
             errors = Strength.CERTAIN;
         }
         return moreErrors(signals, errors).or(slower(signals, allSlow));
+    }
+
+    /**
+     * Finds errors that show only in the whole bake: of all signals together, and of each by itself.
+     *
+     * @param separate the signals that are compared by themselves
+     * @param isLast whether the bake cannot go on, so that errors that continue need less evidence
+     */
+    Difference judgeWholeBake(List<String> separate, boolean isLast) {
+        boolean neverFailed = old.beforeAll(signals).latest().failed() == 0;
+        Difference worst = newErrors(signals, allErrors, POOLED_MARGIN, Series.RELIABLE_COUNT, isLast, neverFailed);
+        for (String signal : signals) {
+            if (fresh.since(signal).failed() > 0 && separate.contains(signal)) {
+                List<String> one = List.of(signal);
+                Series own = errors(one, false).withoutSharedTrouble(allErrors);
+                worst = worst.or(newErrors(one, own, errorMargin, MIN_OLD_TRIALS, isLast, neverFailed));
+            }
+        }
+        return worst;
+    }
+
+    private Difference newErrors(
+            List<String> names, Series series, double margin, int minOldTrials, boolean isLast, boolean neverFailed) {
+        long oldTrials = Math.max(minOldTrials, old.beforeAll(names).latest().admitted());
+        NewErrors errors = NewErrors.of(series, margin);
+        // The share of a rare signal varies widely, so it must fall well below the margin to end a doubt.
+        if (!errors.isInDoubt(Math.max(POOLED_MARGIN, margin / 2), oldTrials, minLogLikelihood)) {
+            return Difference.NONE;
+        }
+        boolean isLikely = neverFailed || errors.total().logLikelihoodRatio(oldTrials) > minLogLikelihood - ONE_LOOK;
+        boolean lasts = errors.total().exceeds(margin)
+                && errors.continues()
+                && (errors.isProven(oldTrials, minLogLikelihood) || (isLast && isLikely));
+        return moreErrors(names, lasts ? Strength.LASTING : Strength.POSSIBLE);
     }
 
     /** Returns whether requests have begun to fail altogether, for far longer than they ever did before. */

@@ -113,7 +113,7 @@ final class SignalHistory {
         past.addFirst(slice);
         closed = closed.plus(slice.outcomes);
         kept += slice.outcomes.admitted();
-        slicesSinceMark = Math.min(Slice.WINDOW, slicesSinceMark + 1);
+        slicesSinceMark = Math.min(MAX_SLICES, slicesSinceMark + 1);
         while (past.size() > MAX_SLICES
                 || (now - past.getLast().endNanos > RECENT.toNanos()
                         && kept - past.getLast().outcomes.admitted() >= Series.RELIABLE_COUNT)) {
@@ -131,11 +131,11 @@ final class SignalHistory {
         return total().minus(marked);
     }
 
-    /** Returns the latest slices since the mark, including the open one. */
-    List<Slice> slices(long beginNanos, LongToIntFunction index) {
+    /** Returns at most that many of the latest closed slices since the mark, and the open one. */
+    List<Slice> slices(int most, long beginNanos, LongToIntFunction index) {
         List<Slice> slices = new ArrayList<>();
         for (Past slice : past) {
-            if (slices.size() == slicesSinceMark) {
+            if (slices.size() == Math.min(most, slicesSinceMark)) {
                 break;
             }
             slices.add(slice.at(index.applyAsInt(slice.beginNanos)));

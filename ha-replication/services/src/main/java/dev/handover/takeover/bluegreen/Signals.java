@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param ignored signals that the new version has changed on purpose; a final {@code *} matches any text
  * @param age number of requests that this process has served, as far as {@link EarlyLatencies} counts them
  * @param early latencies of the old process at each stage of its life
- * @param slices the latest slices of the new version
+ * @param slices the latest slices of the new version; after a failure, as much of the bake as fits
  * @param unobserved listeners that can reject a message without the monitor seeing it
  */
 record Signals(
@@ -116,6 +116,10 @@ record Signals(
 
     Outcomes since(String signal) {
         return since.getOrDefault(signal, Outcomes.NONE);
+    }
+
+    boolean hasFailures() {
+        return since.values().stream().anyMatch(outcomes -> outcomes.failed() > 0);
     }
 
     Baseline before(String signal) {

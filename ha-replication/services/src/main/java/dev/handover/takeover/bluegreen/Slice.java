@@ -14,7 +14,7 @@ import java.util.List;
  * @param tail the 95th percentile
  */
 record Slice(int index, Outcomes outcomes, int median, int tail) {
-    /** Number of slices that are reported and judged. A bake time has at least that many. */
+    /** Number of latest slices that most rules judge. A bake time has at least that many. */
     static final int WINDOW = 12;
 
     private static final Duration LONGEST = Duration.ofSeconds(5);

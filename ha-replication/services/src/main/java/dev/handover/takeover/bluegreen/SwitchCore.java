@@ -203,22 +203,17 @@ final class SwitchCore {
             Duration baked = Duration.ofNanos(evidence.inStepNanos());
             Comparison comparison = new Comparison(analysis, current, evidence);
             Finding finding = comparison.judge();
+            List<String> hanging = Checks.hanging(current, evidence);
+            if (finding.verdict() != Verdict.FAIL && !hanging.isEmpty()) {
+                String why = "requests get no answer: " + words(hanging);
+                // Unless nothing is answered, this is no failure yet, because a new long poll may still answer.
+                finding = comparison.isStalled() ? new Finding(Verdict.FAIL, why) : comparison.undecided(why);
+            }
             if (finding.verdict() == Verdict.FAIL) {
                 return back(finding.reason());
-            }
-            List<String> hanging = Checks.hanging(current, evidence);
-            if (!hanging.isEmpty()) { // no failure yet, because a new long poll may still answer
-                finding = new Finding(Verdict.UNDECIDED, "requests get no answer: " + words(hanging));
-                if (comparison.isStalled()) {
-                    return back(finding.reason());
-                }
-            }
-            if (finding.verdict() == Verdict.PASS
+            } else if (finding.verdict() == Verdict.PASS
                     && baked.compareTo(current.plan().bakeTime()) >= 0) {
                 return commitIfProven(finding);
-            }
-            if (timedOut()) {
-                return back("undecided after " + timeout() + ": " + finding.reason());
             }
             return Decision.waiting("baking: " + finding.reason());
         }
@@ -233,7 +228,7 @@ final class SwitchCore {
             String waiting = unproven.isEmpty()
                     ? "not led by an instance of colour " + current.to() + ": " + missing
                     : unproven + " have no recent report of the whole bake time";
-            Duration longest = timeout().plus(STALE); // the time-out may be as short as the bake time
+            Duration longest = longestStep().plus(STALE); // the time-out may be as short as the bake time
             if (current.plan().holdBefore().contains(COMMIT)) {
                 longest = longest.plus(current.plan().approvalTimeout());
             }
@@ -311,6 +306,11 @@ final class SwitchCore {
             return current.plan().timeout(current.step());
         }
 
+        /** Waits that follow a prolonged bake begin at its end. */
+        private Duration longestStep() {
+            return current.step() == BAKE ? new Comparison(analysis, current, evidence).longest() : timeout();
+        }
+
         private boolean timedOut() {
             return evidence.inStepNanos() >= timeout().toNanos();
         }
@@ -325,7 +325,7 @@ final class SwitchCore {
             if (!held) {
                 return to(from, next, why);
             }
-            long longest = timeout().plus(current.plan().approvalTimeout()).toNanos();
+            long longest = longestStep().plus(current.plan().approvalTimeout()).toNanos();
             if (evidence.inStepNanos() < longest) {
                 return Decision.waiting(next + " waits for an approval: " + why);
             }

@@ -5,13 +5,14 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
 /**
  * The settings of a switch. They are stored in the record of the service, so that any instance can continue the switch.
- * Immutable; the methods return changed copies.
+ * Immutable; the methods return changed copies. Later releases may add components.
  *
  * @param to colour that becomes live
  * @param timeouts time-out of each step, see {@link #withTimeout}
@@ -22,6 +23,7 @@ import java.util.TreeMap;
  * @param dryRun whether to end before {@link SwitchStep#SWITCH}, as {@link SwitchStep#REHEARSED}
  * @param maxLag how many committed entries of each group an instance of the new version may not have applied yet when
  *     {@link SwitchStep#PREPARE} ends
+ * @param errorTimeout how long new errors can prolong the bake, see {@link #withErrorTimeout}
  */
 public record SwitchPlan(
         String to,
@@ -30,7 +32,8 @@ public record SwitchPlan(
         Duration approvalTimeout,
         Set<SwitchStep> holdBefore,
         boolean dryRun,
-        long maxLag) {
+        long maxLag,
+        Duration errorTimeout) {
     private static final Duration SHORTEST = Duration.ofMillis(10);
     private static final Duration LONGEST = Duration.ofDays(7);
 
@@ -47,6 +50,7 @@ public record SwitchPlan(
         }
         check("bake time", bakeTime);
         check("approval time-out", approvalTimeout);
+        check("error time-out", errorTimeout);
         if (all.getOrDefault(SwitchStep.BAKE, bakeTime).compareTo(bakeTime) < 0) {
             throw new IllegalArgumentException("time-out of BAKE " + all.get(SwitchStep.BAKE)
                     + " is below the bake time " + bakeTime + "; raise it, or the switch could never be committed");
@@ -84,27 +88,46 @@ public record SwitchPlan(
 
     /**
      * Returns a plan with defaults: 30 s to prepare, 1 min to warm up, 30 s for the gate, 10 s to switch, 1 min to bake
-     * (at most 3 min), 30 s to drain, no approvals (1 h if required), a lag of 1,000 entries.
+     * (at most 3 min, or 15 min with new errors), 30 s to drain, no approvals (1 h if required), a lag of 1,000
+     * entries.
      */
     public static SwitchPlan to(String colour) {
-        return new SwitchPlan(colour, Map.of(), Duration.ofMinutes(1), Duration.ofHours(1), Set.of(), false, 1000);
+        return new SwitchPlan(
+                colour,
+                Map.of(),
+                Duration.ofMinutes(1),
+                Duration.ofHours(1),
+                Set.of(),
+                false,
+                1000,
+                Duration.ofMinutes(15));
     }
 
     /**
      * Returns a copy with another time-out for a step. It starts when an instance sees the step begin, and is measured
      * with that instance's monotonic clock. After it, the switch ends or is rolled back. A drain is given up, and the
      * switch stays committed. The time-out of {@link SwitchStep#BAKE}, by default three times the bake time, is how
-     * long the analysis may be undecided.
+     * long the analysis may be undecided. Setting it also sets the {@linkplain #withErrorTimeout error time-out}.
      */
     public SwitchPlan withTimeout(SwitchStep step, Duration timeout) {
         Map<SwitchStep, Duration> changed = new EnumMap<>(timeouts);
         changed.put(step, timeout);
-        return new SwitchPlan(to, changed, bakeTime, approvalTimeout, holdBefore, dryRun, maxLag);
+        Duration errors = step == SwitchStep.BAKE ? timeout : errorTimeout;
+        return new SwitchPlan(to, changed, bakeTime, approvalTimeout, holdBefore, dryRun, maxLag, errors);
+    }
+
+    /**
+     * Returns a copy with another limit for a bake in which the new version has errors that are too few for a verdict;
+     * default 15 min. If they continue until then, the switch is rolled back. The limit counts from the beginning of
+     * the bake, and never ends it before the time-out of {@link SwitchStep#BAKE}.
+     */
+    public SwitchPlan withErrorTimeout(Duration timeout) {
+        return new SwitchPlan(to, timeouts, bakeTime, approvalTimeout, holdBefore, dryRun, maxLag, timeout);
     }
 
     /** Returns a copy with another bake time. */
     public SwitchPlan withBakeTime(Duration time) {
-        return new SwitchPlan(to, timeouts, time, approvalTimeout, holdBefore, dryRun, maxLag);
+        return new SwitchPlan(to, timeouts, time, approvalTimeout, holdBefore, dryRun, maxLag, errorTimeout);
     }
 
     /**
@@ -113,17 +136,17 @@ public record SwitchPlan(
      * @param timeout how long to wait for each approval
      */
     public SwitchPlan withApprovalBefore(Duration timeout, SwitchStep... steps) {
-        return new SwitchPlan(to, timeouts, bakeTime, timeout, Set.of(steps), dryRun, maxLag);
+        return new SwitchPlan(to, timeouts, bakeTime, timeout, Set.of(steps), dryRun, maxLag, errorTimeout);
     }
 
     /** Returns a copy with another maximum number of entries that are not applied yet. */
     public SwitchPlan withMaxLag(long entries) {
-        return new SwitchPlan(to, timeouts, bakeTime, approvalTimeout, holdBefore, dryRun, entries);
+        return new SwitchPlan(to, timeouts, bakeTime, approvalTimeout, holdBefore, dryRun, entries, errorTimeout);
     }
 
     /** Returns a copy that does everything up to the gate, and ends without a switch. */
     public SwitchPlan asDryRun() {
-        return new SwitchPlan(to, timeouts, bakeTime, approvalTimeout, holdBefore, true, maxLag);
+        return new SwitchPlan(to, timeouts, bakeTime, approvalTimeout, holdBefore, true, maxLag, errorTimeout);
     }
 
     /** Returns the time-out of a step. */
@@ -132,12 +155,17 @@ public record SwitchPlan(
         return timeout != null ? timeout : bakeTime.multipliedBy(3);
     }
 
+    /** Returns how long a bake with new errors can take. */
+    Duration longestBake() {
+        return Collections.max(List.of(timeout(SwitchStep.BAKE), errorTimeout));
+    }
+
     /** Returns the longest time that a switch can take, provided that an instance is left to conduct it. */
     Duration longest() {
         Duration sum = approvalTimeout.multipliedBy(holdBefore.size());
         for (SwitchStep step : SwitchStep.values()) {
             if (!step.isLast()) {
-                sum = sum.plus(timeout(step));
+                sum = sum.plus(step == SwitchStep.BAKE ? longestBake() : timeout(step));
             }
         }
         return sum.multipliedBy(2); // another instance may take over once in each step
@@ -149,7 +177,8 @@ public record SwitchPlan(
                 .put("plan.approvalMillis", approvalTimeout.toMillis())
                 .putAll("plan.holdBefore", holdBefore)
                 .put("plan.dryRun", dryRun)
-                .put("plan.maxLag", maxLag);
+                .put("plan.maxLag", maxLag)
+                .put("plan.errorMillis", errorTimeout.toMillis());
         new TreeMap<>(timeouts).forEach((step, timeout) -> into.put("plan.millis." + step, timeout.toMillis()));
     }
 
@@ -168,7 +197,9 @@ public record SwitchPlan(
                 Duration.ofMillis(from.number("plan.approvalMillis")),
                 held,
                 Boolean.parseBoolean(from.text("plan.dryRun")),
-                from.number("plan.maxLag"));
+                from.number("plan.maxLag"),
+                // A plan of an earlier release ends its bake at the time-out.
+                Duration.ofMillis(from.number(from.has("plan.errorMillis") ? "plan.errorMillis" : "plan.bakeMillis")));
     }
 
     private static void check(String what, Duration value) {

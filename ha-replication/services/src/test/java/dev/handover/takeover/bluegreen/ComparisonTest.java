@@ -206,7 +206,7 @@ class ComparisonTest {
                                             true,
                                             BAKE::id))
                             .judge();
-                    if (finding.verdict() == Verdict.FAIL || second >= (finding.verdict() == Verdict.PASS ? 60 : 180)) {
+                    if (finding.verdict() == Verdict.FAIL || (finding.verdict() == Verdict.PASS && second >= 60)) {
                         return finding;
                     }
                 }

@@ -3,6 +3,7 @@ package dev.handover.takeover.bluegreen;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.coordination.RecordStore;
+import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Finding;
 import dev.handover.takeover.bluegreen.SwitchAnalysis.Verdict;
 import java.time.Duration;
@@ -50,7 +51,7 @@ class DefaultAnalysisTest {
     }
 
     @Test
-    void shouldShowNewErrorsThatWereTooFewToDecide() {
+    void shouldBakeOnAfterOneFailureOfARareRouteAndShowIt() {
         Finding finding = played.play(300, monitor -> {
             answer(monitor, 5, 200);
             monitor.recordResponse("GET /broken", 1_000_000, 500);
@@ -61,7 +62,48 @@ class DefaultAnalysisTest {
 
         assertThat(finding.verdict()).isEqualTo(Verdict.PASS);
         assertThat(finding.reason())
-                .contains("; new errors, too few or too brief to decide: POST /pay (1 of 12 failed, before 0 of 60);");
+                .contains("; new errors, too few or too brief to decide: POST /pay (1 of 40 failed, before 0 of 60);");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GET /pay,1,20,0", "GET /pay,5,20,0", "GET /pay,5,1800,0", "GET /pay,1,1800,20", "listener mail,5,20,0"
+    })
+    void shouldRollBackErrorsThatContinue(String signal, int everySeconds, int history, int otherRequests) {
+        Finding finding = played.play(history, monitor -> {
+            answer(monitor, otherRequests, 200);
+            if (played.second % everySeconds == 0) {
+                monitor.record(signal, 1_000_000, played.second > 0 && played.second / everySeconds % 10 == 5);
+            }
+        });
+
+        assertThat(finding.verdict()).isEqualTo(Verdict.FAIL);
+        assertThat(finding.reason()).startsWith("more errors in " + signal);
+        assertThat(played.second).isLessThanOrEqualTo(history > 20 ? 360 : 900);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,0,60", "5,0,180", "1,1,100", "5,1,500", "30,1,900", "1,3,103"})
+    void shouldCommitWhenErrorsHaveStoppedOrTheTimeIsUp(int everySeconds, int failures, int seconds) {
+        Finding finding = played.play(1800, monitor -> {
+            if (played.second % everySeconds == 0) {
+                answer(monitor, 1, played.second > 0 && played.second / everySeconds <= failures ? 500 : 200);
+            }
+        });
+
+        assertThat(finding.verdict()).isEqualTo(Verdict.PASS);
+        assertThat(played.second).isBetween(seconds, failures > 1 ? seconds + 5 : seconds);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10,FAIL", "1000,PASS"})
+    void shouldDecideAtATimeOutThatIsSet(int failsEvery, Verdict verdict) {
+        PlayedSwitch brief =
+                new PlayedSwitch(SwitchPlan.to("green").withTimeout(SwitchStep.BAKE, Duration.ofSeconds(70)));
+
+        Finding finding = brief.play(20, monitor -> answer(monitor, 1, brief.second % failsEvery == 5 ? 500 : 200));
+
+        assertThat(finding.verdict()).isEqualTo(verdict);
+        assertThat(brief.second).isEqualTo(70);
     }
 
     @Test
@@ -79,7 +121,7 @@ class DefaultAnalysisTest {
     @ParameterizedTest
     @CsvSource({
         "0,,PASS,not compared",
-        "0,50,UNDECIDED,only 0 of 50",
+        "0,50,FAIL,undecided after PT3M: only 0 of 50",
         "5,,FAIL,had steady work",
         "5,0,PASS,not compared"
     })

@@ -49,18 +49,12 @@ final class PlayedSwitch {
     }
 
     PlayedSwitch(Duration bakeTime) {
+        this(SwitchPlan.to("green").withBakeTime(bakeTime));
+    }
+
+    PlayedSwitch(SwitchPlan plan) {
         bake = new Switching(
-                new UUID(0, 0),
-                SwitchPlan.to("green").withBakeTime(bakeTime),
-                "blue",
-                "1",
-                "2",
-                SwitchStep.BAKE,
-                Set.of(),
-                new TreeMap<>(),
-                "",
-                Map.of(),
-                true);
+                new UUID(0, 0), plan, "blue", "1", "2", SwitchStep.BAKE, Set.of(), new TreeMap<>(), "", Map.of(), true);
     }
 
     /** Plays the history and the bake time, and returns the finding with which the switch ends. */
@@ -94,8 +88,7 @@ final class PlayedSwitch {
             Evidence evidence =
                     new Evidence(NodeId.of("blue"), Instant.EPOCH, second * SECOND, List.of(), reports, true, bake::id);
             Finding finding = new Comparison(analysis, bake, evidence).judge();
-            if (finding.verdict() == Verdict.FAIL
-                    || second >= (finding.verdict() == Verdict.PASS ? 1 : 3) * bakeSeconds) {
+            if (finding.verdict() == Verdict.FAIL || (finding.verdict() == Verdict.PASS && second >= bakeSeconds)) {
                 return finding;
             }
         }

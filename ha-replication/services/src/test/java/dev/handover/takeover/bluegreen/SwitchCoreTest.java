@@ -188,6 +188,47 @@ class SwitchCoreTest {
     }
 
     @Test
+    void shouldWaitForLateReportsAndForAnApprovalAfterErrorsHaveProlongedTheBake() {
+        reach(BAKE);
+        SwitchPlan held = plan().withApprovalBefore(Duration.ofMinutes(1), COMMIT);
+        Switching bake = record.last();
+        record = record.with(
+                new Switching(
+                        bake.id(), held, "blue", "1", "2", BAKE, Set.of(), bake.participants(), "", Map.of(), true),
+                evidence());
+        inStep = Duration.ofMinutes(14).toNanos();
+        TrafficMonitor monitor = new TrafficMonitor(() -> 0);
+        monitor.record("GET /pay", 0, true);
+        monitor.record("GET /pay", 0, false);
+        reports.put(
+                G2,
+                reports.get(G2)
+                        .with(new InstanceReport.Vitals(
+                                "",
+                                true,
+                                inStep / 1_000_000,
+                                false,
+                                List.of(),
+                                InstanceReport.Standby.UNKNOWN,
+                                monitor.signalsSinceMark(Signals.NONE, List.of()),
+                                FinishingRuns.NONE,
+                                Map.of(),
+                                null)));
+        assertThat(waits()).startsWith("baking: fine; more errors in GET /pay prolong the bake, to at most 900 s");
+
+        inStep = Duration.ofMinutes(15).toNanos();
+        ages = Map.of(G2, Duration.ofSeconds(4).toNanos());
+        assertThat(waits()).isEqualTo("[g2] have no recent report of the whole bake time");
+        ages = Map.of();
+        assertThat(waits()).startsWith("COMMIT waits for an approval");
+
+        String earlier = new String(record.encode(), UTF_8).replaceAll("plan.errorMillis.*\n", "");
+        assertThat(SwitchRecord.decode(earlier.getBytes(UTF_8)).last().plan().longestBake())
+                .as("the plan of an earlier release")
+                .isEqualTo(Duration.ofMinutes(3));
+    }
+
+    @Test
     void shouldCommitOnlyOnRecentReportsOfTheWholeBakeTime() {
         reach(BAKE);
         inStep = plan().bakeTime().toNanos();

@@ -17,7 +17,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     are not compared separately. Default: none.
  * @param service Name of the service for operators. Default: handover.cluster, or else spring.application.name.
  * @param initiallyLive Live colour at the very first start of the service. Default: that of the first instance.
- * @param bakeTime How long the new version is compared with the old one before it is committed.
+ * @param bakeTime How long the new version is compared with the old one before it is committed. New errors can
+ *     prolong it to 15 minutes.
  * @param minRequests Requests that the new version must answer before it is committed. Default: one, if the old
  *     version had steady traffic.
  * @param latencySlack Difference between the latencies of two versions that does not matter.
@@ -73,9 +74,10 @@ public record BlueGreenProperties(
 
     /** Returns the plan for a switch to that colour. Its time-outs allow for the load balancer. */
     public SwitchPlan plan(String to) {
-        return SwitchPlan.to(to)
-                .withBakeTime(bakeTime)
+        SwitchPlan usual = SwitchPlan.to(to);
+        return usual.withBakeTime(bakeTime)
                 .withTimeout(SwitchStep.BAKE, bakeTime.multipliedBy(3).plus(balancerDelay))
+                .withErrorTimeout(usual.errorTimeout())
                 .withTimeout(SwitchStep.DRAIN, balancerDelay.multipliedBy(2).plusSeconds(30))
                 .withApprovalBefore(approvalTimeout, steps(approveBefore));
     }
