@@ -10,7 +10,7 @@ import dev.handover.takeover.bluegreen.TrafficMonitor;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
-/** One colour takes the traffic. Kill it: the other one stands in. A POST to /switch makes that instance live. */
+/** One colour takes the traffic. A version that was live stands in. A POST to /switch makes that instance live. */
 public class BlueGreenShop {
     public static void main(String[] args) throws Exception { // JDBC URL, colour, version, HTTP and operations port
         String host = "127.0.0.1"; // in production, the address of this host
@@ -33,7 +33,7 @@ public class BlueGreenShop {
                 .start();
         http.start();
         BlueGreen orders = BlueGreen.builder(node, "orders")
-                .colour(args[1]).version(args[2]).traffic(traffic).takeOver(true)
+                .colour(args[1]).version(args[2]).traffic(traffic)
                 .balancerDelay(Duration.ofSeconds(1)) // short times, for a trial
                 .plans(colour -> SwitchPlan.to(colour).withBakeTime(Duration.ofSeconds(4)))
                 .start();

@@ -345,7 +345,6 @@ class SwitchCommandTest {
                         "the wait ends",
                         () -> !String.valueOf(green.snapshot().verdict()).contains(problem));
             }
-                .takeOver(true)
             assertThat(release.get().err()).contains("waiting: blue still finishes a run of billing on a");
             assertThat(release.get().err()).contains(goesBack ? "do not stop blue" : "you may stop it");
             assertThat(release.get().code()).isEqualTo(goesBack ? 4 : 0);

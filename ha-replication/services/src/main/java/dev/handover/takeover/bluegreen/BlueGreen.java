@@ -127,8 +127,12 @@ public final class BlueGreen implements AutoCloseable {
         views = new ReleaseViews(instance);
         instance.claim().publishView(views::view);
         participant = new Participant(
-                instance, hooks, settings.takeOver || settings.autoSwitch > 0, settings.ignoredSignals, balancer);
-        liveWatch = new LiveWatch(instance, settings.takeOver);
+                instance,
+                hooks,
+                !Boolean.FALSE.equals(settings.takeOver) || settings.autoSwitch > 0,
+                settings.ignoredSignals,
+                balancer);
+        liveWatch = new LiveWatch(instance);
         reconciler = new Reconciler(
                 instance.service(), instance.colour(), instance.version(), settings.takeOver, settings.autoSwitch);
         Duration drain = Duration.ofSeconds(Math.max(30, 2 * settings.balancerDelay.toSeconds() + 10));
@@ -190,7 +194,7 @@ public final class BlueGreen implements AutoCloseable {
                 SwitchRecord record = conductor.record();
                 CommandVeto.update(instance, record); // before this instance reports the step as done
                 if (record != null) {
-                    liveWatch.tick(record, evidence);
+                    liveWatch.tick(record, evidence, reconciler.obstacle(record.versions(), evidence));
                 }
                 // From here on, an election of the old colour that has no run begins none, and can be moved.
                 instance.claim().publish(whyJobsWait(record), !isRejected(record), liveWatch.outage());
@@ -236,12 +240,12 @@ public final class BlueGreen implements AutoCloseable {
         }
     }
 
-    /** Returns null if jobs may run here. While the live colour is gone, they run on any version but a rejected one. */
+    /** Returns null if jobs may run here. While the live colour is gone, they run on a version that may stand in. */
     private @Nullable String whyJobsWait(@Nullable SwitchRecord record) {
         if (record == null) {
             return conductor.hasHeard() ? null : "the live colour is not known yet";
         }
-        boolean standsIn = liveWatch.mayStandIn() && !isRejected(record);
+        boolean standsIn = liveWatch.mayStandIn() && reconciler.admits(record.versions(), instance.version());
         return standsIn || record.live().equals(instance.colour())
                 ? null
                 : "jobs run on the live colour " + record.live();
@@ -548,7 +552,7 @@ public final class BlueGreen implements AutoCloseable {
         private @Nullable Function<String, SwitchPlan> plans;
         private List<String> ignoredSignals = List.of();
         private Duration balancerDelay = Duration.ofSeconds(10);
-        private boolean takeOver;
+        private @Nullable Boolean takeOver;
         private int autoSwitch;
         private TrafficMonitor traffic = new TrafficMonitor();
         private @Nullable SwitchAnalysis analysis;
@@ -632,9 +636,12 @@ public final class BlueGreen implements AutoCloseable {
         }
 
         /**
-         * Sets whether this colour stands in when the live one has had no instance for 5 s; default false. This
-         * instance must be in sync and ready, and its version must not be rejected. It must not be drained, by {@link
-         * HaNode#drain()} or by its {@linkplain BlueGreenHooks#servesAfterDrain hooks}.
+         * Sets whether this colour stands in when the live one has had no instance for 5 s. By default, it does if its
+         * version, by name and build, is or was live. With true, a version that was never live does so, too. With
+         * false, none takes the traffic, but one that is or was live still runs the jobs.
+         *
+         * <p>This instance must be in sync and ready, and its version must not be rejected. It must not be drained, by
+         * {@link HaNode#drain()} or by its {@linkplain BlueGreenHooks#servesAfterDrain hooks}.
          */
         public Builder takeOver(boolean value) {
             takeOver = value;

@@ -28,7 +28,6 @@ final class LiveWatch {
     private static final Duration TAKE_OVER_TIME = DELAY.multipliedBy(2);
 
     private final Instance instance;
-    private final Duration warningDelay;
     /** Since when each process of the wanted version has been ready. */
     private final Map<UUID, Long> readySince = new HashMap<>();
 
@@ -43,9 +42,8 @@ final class LiveWatch {
     private String versions = "";
     private volatile String outage = "";
 
-    LiveWatch(Instance instance, boolean takesOver) {
+    LiveWatch(Instance instance) {
         this.instance = instance;
-        warningDelay = takesOver ? TAKE_OVER_TIME : Duration.ZERO;
         servedNanos = instance.now();
         presentNanos = servedNanos;
         unableNanos = servedNanos;
@@ -98,7 +96,8 @@ final class LiveWatch {
         }
     }
 
-    void tick(SwitchRecord record, Evidence evidence) {
+    /** @param obstacle why this colour does not stand in; empty if it may */
+    void tick(SwitchRecord record, Evidence evidence, String obstacle) {
         long now = instance.now();
         watchWanted(record, evidence, now);
         Set<NodeId> live = evidence.inSyncEverywhere(record.live()).keySet();
@@ -138,11 +137,14 @@ final class LiveWatch {
         } else if (outage.isEmpty() && (gone || now - servedNanos >= REFUSAL_DELAY.toNanos())) {
             outage = "the live colour " + record.live() + " of service " + instance.service()
                     + " has no instance that can serve; " + (gone ? "start one" : "check the readiness of " + live)
-                    + ", or switch to another colour";
+                    + ", or switch to another colour"
+                    + (obstacle.isEmpty() || record.live().equals(instance.colour())
+                            ? ""
+                            : ". " + instance.colour() + " does not stand in, because " + obstacle);
             outageNanos = now;
             warned = false;
         }
-        if (!outage.isEmpty() && !warned && now - outageNanos >= warningDelay.toNanos()) {
+        if (!outage.isEmpty() && !warned && (!obstacle.isEmpty() || now - outageNanos >= TAKE_OVER_TIME.toNanos())) {
             warned = true;
             LOG.warn("{} {}", instance.label(), outage);
         }

@@ -9,14 +9,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what happens without an operator. The wanted version serves if it can. While the live colour is gone, any
- * version that is not rejected stands in. A new version is tried. Like {@link SwitchCore}, this class only computes the
+ * Decides what happens without an operator. The wanted version serves if it can. While the live colour is gone, a
+ * version that has been live stands in. A new version is tried. Like {@link SwitchCore}, this class only computes the
  * next record.
  *
- * @param takesOver whether this instance may stand in
+ * @param takesOver true if any version may stand in, false if none may; null if one that has been live may
  * @param switchesAt number of ready instances of a new version at which a switch begins; 0 for never
  */
-record Reconciler(String service, String colour, String version, boolean takesOver, int switchesAt) {
+record Reconciler(String service, String colour, String version, @Nullable Boolean takesOver, int switchesAt) {
     /** How long the wanted version must be ready before it returns. Each further take-over triples the time. */
     private static final Duration FIRST_WAIT = Duration.ofSeconds(10);
 
@@ -50,9 +50,31 @@ record Reconciler(String service, String colour, String version, boolean takesOv
         } else if (record.open() != null) {
             return null;
         }
+        List<String> serving = evidence.running(record.live()).versions();
+        if (!record.versions().served().containsAll(serving)) {
+            return record.with(record.versions().serving(serving));
+        }
         return wanted.colour().equals(record.live())
                 ? identify(record, evidence)
                 : giveBack(record, evidence, observed);
+    }
+
+    /** Returns whether a version in this colour may get work that nobody has switched to it. */
+    boolean admits(Versions versions, String candidate) {
+        return !versions.isRejected(colour, candidate)
+                && (Boolean.TRUE.equals(takesOver) || versions.isProven(colour, candidate));
+    }
+
+    /** Returns why this colour does not become live by itself when the live one is gone; empty if it does. */
+    String obstacle(Versions versions, Evidence evidence) {
+        for (String one : evidence.versionsOf(colour)) { // all of them would become live
+            if (!admits(versions, one)) {
+                return one + (versions.isRejected(colour, one) ? " was rejected" : " was never live, or was rejected");
+            }
+        }
+        return Boolean.FALSE.equals(takesOver) && !versions.wanted().includes(colour, version)
+                ? "its take-over is turned off"
+                : "";
     }
 
     /** Names the wanted build in a record that is new, or that previews 1 to 6 have stored. */
@@ -108,7 +130,7 @@ record Reconciler(String service, String colour, String version, boolean takesOv
     private @Nullable SwitchRecord takeOver(SwitchRecord record, Evidence evidence, Observed observed) {
         Versions versions = record.versions();
         Release own = evidence.running(colour);
-        if (!(takesOver || versions.wanted().includes(colour, version)) || versions.isRejected(own)) {
+        if (!obstacle(versions, evidence).isEmpty()) {
             return null;
         }
         String why = colour + " takes over, because " + record.live() + " has no instance that can serve";

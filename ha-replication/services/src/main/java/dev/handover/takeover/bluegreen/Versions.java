@@ -13,12 +13,19 @@ import org.jspecify.annotations.Nullable;
  * @param known versions that were wanted or tried, oldest first; no switch to them begins by itself
  * @param rejected {@code COLOUR:VERSION} of versions that have failed or that an operator has left; they do not take
  *     over
+ * @param served versions that have been live outside a trial, in any colour
  */
-record Versions(Release wanted, @Nullable Release previous, int standIns, List<String> known, List<String> rejected) {
+record Versions(
+        Release wanted,
+        @Nullable Release previous,
+        int standIns,
+        List<String> known,
+        List<String> rejected,
+        List<String> served) {
     private static final int KEPT = 64;
 
     static Versions first(String colour) {
-        return new Versions(Release.of(colour, ""), null, 0, List.of(), List.of());
+        return new Versions(Release.of(colour, ""), null, 0, List.of(), List.of(), List.of());
     }
 
     boolean isRejected(String colour, String version) {
@@ -33,8 +40,20 @@ record Versions(Release wanted, @Nullable Release previous, int standIns, List<S
         return previous != null && previous.includes(colour, version);
     }
 
+    /** Returns whether the version is or was live, and has not been rejected since under another colour. */
+    boolean isProven(String colour, String version) {
+        return wanted.includes(colour, version)
+                || wanted.versions().contains(version)
+                || isPrevious(colour, version)
+                || (served.contains(version) && rejected.stream().noneMatch(one -> one.endsWith(":" + version)));
+    }
+
+    Versions serving(List<String> versions) {
+        return new Versions(wanted, previous, standIns, known, rejected, plus(served, versions));
+    }
+
     Versions knowing(List<String> versions) {
-        return new Versions(wanted, previous, standIns, plus(known, versions), rejected);
+        return new Versions(wanted, previous, standIns, plus(known, versions), rejected, served);
     }
 
     Versions wanting(Release next, @Nullable Release before) {
@@ -44,7 +63,8 @@ record Versions(Release wanted, @Nullable Release previous, int standIns, List<S
                 before,
                 0,
                 plus(known, next.versions()),
-                rejected.stream().filter(one -> !forgiven.contains(one)).toList());
+                rejected.stream().filter(one -> !forgiven.contains(one)).toList(),
+                served);
     }
 
     /** The wanted version is never rejected. */
@@ -52,11 +72,11 @@ record Versions(Release wanted, @Nullable Release previous, int standIns, List<S
         List<String> spared = entries(wanted);
         List<String> added =
                 entries(failed).stream().filter(one -> !spared.contains(one)).toList();
-        return new Versions(wanted, previous, standIns, plus(known, failed.versions()), plus(rejected, added));
+        return new Versions(wanted, previous, standIns, plus(known, failed.versions()), plus(rejected, added), served);
     }
 
     Versions withStandIns(int number) {
-        return new Versions(wanted, previous, number, known, rejected);
+        return new Versions(wanted, previous, number, known, rejected, served);
     }
 
     /** Adds what a step of a trial has shown. */
@@ -68,7 +88,8 @@ record Versions(Release wanted, @Nullable Release previous, int standIns, List<S
                 boolean replaced = previous != null
                         && previous.overlaps(tried)
                         && !trial.plan().dryRun();
-                yield new Versions(wanted, replaced ? null : previous, standIns, known, rejected).rejecting(tried);
+                yield new Versions(wanted, replaced ? null : previous, standIns, known, rejected, served)
+                        .rejecting(tried);
             }
             case COMMIT -> {
                 Release left = old.versions().isEmpty() || isRejected(old) ? wanted : old;
@@ -96,12 +117,21 @@ record Versions(Release wanted, @Nullable Release previous, int standIns, List<S
         return all.subList(Math.max(0, all.size() - KEPT), all.size());
     }
 
+    /** Earlier releases store no such list. Each switch in their history began at versions that were live. */
+    private static List<String> servedIn(List<HistoryLine> history) {
+        return history.stream()
+                .flatMap(line -> Release.of(line.from(), line.fromVersion()).versions().stream())
+                .distinct()
+                .toList();
+    }
+
     void encode(Fields into) {
         into.put("wanted.colour", wanted.colour())
                 .put("wanted.version", wanted.version())
                 .put("wanted.standIns", standIns)
                 .putAll("versions.known", known)
-                .putAll("versions.rejected", rejected);
+                .putAll("versions.rejected", rejected)
+                .putAll("versions.served", served);
         if (previous != null) {
             into.put("previous.colour", previous.colour()).put("previous.version", previous.version());
         }
@@ -119,11 +149,12 @@ record Versions(Release wanted, @Nullable Release previous, int standIns, List<S
                         : null,
                 Integer.parseInt(from.text("wanted.standIns", "0")),
                 from.parts("versions.known"),
-                from.parts("versions.rejected"));
+                from.parts("versions.rejected"),
+                from.has("versions.served") ? from.parts("versions.served") : servedIn(history));
         if (from.has("wanted.colour") || last == null) {
             return stored;
         }
-        Versions before = new Versions(last.source(), null, 0, stored.known, stored.rejected);
+        Versions before = new Versions(last.source(), null, 0, stored.known, stored.rejected, stored.served);
         if (last.step() != SwitchStep.COMMITTED && last.step() != SwitchStep.DRAIN) {
             return before.after(last);
         }

@@ -11,6 +11,8 @@ import dev.handover.Tier;
 import dev.handover.coordination.RecordStore;
 import dev.handover.coordination.VersionedRecord;
 import dev.handover.event.HaEvent.SwitchStep;
+import dev.handover.leadership.Leadership;
+import dev.handover.replication.GroupLeadership;
 import dev.handover.replication.Simulated;
 import dev.handover.takeover.bluegreen.TestService.One;
 import java.nio.charset.StandardCharsets;
@@ -148,6 +150,113 @@ class WantedVersionTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "2,1,,false,false",
+        "1,2,,false,false",
+        "1,1,,true,true",
+        "2,1,true,true,true",
+        "2,1,false,false,false",
+        "1,1,false,false,true"
+    })
+    void shouldGiveWorkToAVersionThatWasNeverLiveOnlyIfThatIsSet(
+            String name, String build, Boolean takeOver, boolean takesTraffic, boolean runsJobs) throws Exception {
+        start("b1", "1", "1");
+        if (takeOver != null) {
+            with(builder -> builder.takeOver(takeOver));
+        }
+        with(builder -> builder.version(name).buildId(build));
+        GroupLeadership job = service.start("g1").node.leadership("billing");
+        pass(2);
+
+        service.kill("b1");
+        pass(12);
+
+        assertThat(one("g1").blueGreen.takesTraffic()).isEqualTo(takesTraffic);
+        assertThat(job.current() instanceof Leadership.Leading).isEqualTo(runsJobs);
+        assertThat(one("g1").blueGreen.outage().orElse("").contains("was never live"))
+                .isEqualTo(!runsJobs);
+        if (!takesTraffic) {
+            assertThat(result(service.switchTo("g1", plan("green"))).outcome()).isEqualTo(SwitchStep.COMMITTED);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,false,true", "1,true,true", "2,false,true", "2,true,true", "3,false,true", "4,false,false"})
+    void shouldLetAnyVersionStandInThatWasLive(String name, boolean isOldRecord, boolean standsIn) throws Exception {
+        start("b0", "1", "1");
+        start("g0", "2", "1");
+        result(service.switchTo("b0", plan("green")));
+        service.kill("b0");
+        start("b1", "3", "1");
+        result(service.switchTo("b1", plan("blue")));
+        service.kill("g0");
+        start("g1", name, "1");
+        assertThat(result(service.switchTo("b1", plan("green").asDryRun())).outcome())
+                .isEqualTo(SwitchStep.REHEARSED);
+        if (isOldRecord) {
+            dropFields("versions.served");
+        }
+
+        service.kill("b1");
+        pass(12);
+
+        assertThat(status("g1").isLive()).isEqualTo(standsIn);
+    }
+
+    @Test
+    void shouldLetABuildStandInThatBecameLiveWithoutASwitch() throws Exception {
+        start("b1", "1", "1");
+        start("b2", "1", "2");
+        service.kill("b1");
+        pass(2);
+        start("g1", "1", "2");
+
+        service.kill("b2");
+
+        service.awaitLive("green");
+    }
+
+    @Test
+    void shouldNotLetARejectedVersionStandInUnderAnotherColour() throws Exception {
+        start("b1", "1", "1");
+        start("g1", "2", "1");
+        release();
+        result(one("b1").blueGreen.rollBack());
+        service.kill("g1");
+        start("g2", "3", "1");
+        release();
+        service.kill("b1");
+        start("b2", "2", "1");
+
+        service.kill("g2");
+        pass(12);
+
+        assertThat(status("b2").isLive()).isFalse();
+    }
+
+    @Test
+    void shouldNotMakeAnUntriedVersionLiveThatSharesTheColourOfAStandIn() throws Exception {
+        start("b1", "1", "1");
+        start("g1", "1", "1");
+        start("g2", "2", "1");
+
+        service.kill("b1");
+        pass(12);
+        assertThat(status("g2").isLive()).isFalse();
+
+        service.kill("g2");
+        service.awaitLive("green");
+    }
+
+    /** Starts an instance with the default for take-overs. */
+    private void start(String instance, String version, String build) throws Exception {
+        service.colourSettings =
+                builder -> builder.tick(Duration.ofMillis(200)).version(version).buildId(build);
+        service.start(instance);
+        pass(3);
+    }
+
     @Test
     void shouldWarnOfAnUpdateWithoutASwitchUntilItIsKept() throws Exception {
         service.startAll("b1");
@@ -213,10 +322,13 @@ class WantedVersionTest {
     }
 
     private void dropNewFields() throws Exception {
+        dropFields("wanted|previous|switch.trial|versions.served");
+    }
+
+    private void dropFields(String keys) throws Exception {
         RecordStore records = one("b1").node.records();
         VersionedRecord stored = Await.get(records.read("blue-green:shop")).orElseThrow();
-        String old = new String(stored.content(), StandardCharsets.UTF_8)
-                .replaceAll("(?m)^(wanted|previous|switch.trial).*\n", "");
+        String old = new String(stored.content(), StandardCharsets.UTF_8).replaceAll("(?m)^(" + keys + ").*\n", "");
         Await.get(records.compareAndSet("blue-green:shop", stored.version(), old.getBytes(StandardCharsets.UTF_8)));
         pass(1);
     }

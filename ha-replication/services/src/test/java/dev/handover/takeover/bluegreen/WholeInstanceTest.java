@@ -279,7 +279,7 @@ class WholeInstanceTest {
         assertThat(blue.blueGreen.isLive()).isEqualTo(obstacle.equals("nothing"));
         assertThat(blue.blueGreen.outage().isEmpty()).isEqualTo(obstacle.equals("nothing"));
         assertThat(runs(job)).isEqualTo(!obstacle.equals("rejection"));
-        assertThat(warnings.list).hasSize(obstacle.equals("setting") ? 1 : 0);
+        assertThat(warnings.list).hasSize(obstacle.matches("setting|rejection") ? 1 : 0);
         pass(10);
         assertThat(warnings.list).hasSize(obstacle.equals("nothing") ? 0 : 1);
     }

@@ -86,8 +86,8 @@ public final class BlueGreenAutoConfiguration {
                 .balancerDelay(settings.balancerDelay())
                 .hooks(start.hooks())
                 .latencySlack(settings.latencySlack())
-                .plans(plans.getIfAvailable(() -> settings::plan))
-                .takeOver(settings.takeOver());
+                .plans(plans.getIfAvailable(() -> settings::plan));
+        Optional.ofNullable(settings.takeOver()).ifPresent(builder::takeOver);
         analysis.ifAvailable(builder::analysis);
         Optional.ofNullable(settings.minRequests()).ifPresent(builder::minRequests);
         Optional.ofNullable(settings.buildId()).ifPresent(builder::buildId);

@@ -24,7 +24,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param latencySlack Difference between the latencies of two versions that does not matter.
  * @param approveBefore Steps that wait for an operator's approval, such as 'switch,commit'. Default: none.
  * @param approvalTimeout How long a step waits for its approval before the switch fails.
- * @param takeOver Whether this colour stands in when the live one has no instance left.
+ * @param takeOver Whether this colour stands in when the live one has no instance left. With true, even a
+ *     version that was never live does. Default: if its version is or was live.
  * @param autoSwitchInstances Number of ready instances of a new version at which a switch begins by itself. Default:
  *     never.
  * @param balancerDelay Longest time that the load balancer needs to notice a change of health/traffic. An instance
@@ -44,7 +45,7 @@ public record BlueGreenProperties(
         @DefaultValue("500us") Duration latencySlack,
         @Nullable List<SwitchStep> approveBefore,
         @DefaultValue("1h") Duration approvalTimeout,
-        @DefaultValue("true") boolean takeOver,
+        @Nullable Boolean takeOver,
         @Nullable Integer autoSwitchInstances,
         @DefaultValue("10s") Duration balancerDelay,
         @Nullable List<String> exemptListeners) {
