@@ -3,6 +3,7 @@ package dev.handover.shared;
 import dev.handover.Registration;
 import dev.handover.replication.ReplicatedLog;
 import dev.handover.replication.internal.HostedStateMachine;
+import dev.handover.replication.typed.Codec;
 import dev.handover.shared.SharedContent.Entry;
 import dev.handover.shared.internal.adapters.RoomRefusals;
 import dev.handover.shared.internal.adapters.SessionKeys;
@@ -70,6 +71,27 @@ final class AdapterAccess implements SharedAccess {
     @Override
     public RoomRefusals refusals() {
         return machine.refusals();
+    }
+
+    @Override
+    public List<String> cacheNames() {
+        List<String> names = new ArrayList<>();
+        machine.content().maps().forEach((name, table) -> {
+            if (Caches.isCache(name)) {
+                names.add(name.substring(Caches.PREFIX.length()));
+            }
+        });
+        return names;
+    }
+
+    @Override
+    public void awaitClearing(String cache) {
+        new SharedMap<>(
+                        calls,
+                        machine,
+                        updates,
+                        MapCodec.of(Caches.PREFIX + cache, Codec.text(String::valueOf, text -> text)))
+                .clear();
     }
 
     @Override

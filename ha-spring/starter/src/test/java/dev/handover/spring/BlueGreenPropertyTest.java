@@ -12,6 +12,9 @@ import dev.handover.ops.OpsLevel;
 import dev.handover.ops.OpsModel;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.transport.Transport;
+import dev.handover.replication.typed.Codec;
+import dev.handover.shared.SharedMap;
+import dev.handover.shared.SharedState;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import dev.handover.takeover.bluegreen.SwitchPlan;
 import dev.handover.takeover.bluegreen.SwitchResult;
@@ -23,6 +26,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +38,9 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.http.HttpStatus;
@@ -93,6 +100,35 @@ class BlueGreenPropertyTest {
             checkReadinessGroup(blue, green);
             blue.close();
             checkNextRelease(memory, green);
+        }
+    }
+
+    @EnableCaching
+    static class Caching {}
+
+    @Test
+    void shouldKeepCachesWarmInAReleaseButDropTheValuesOfARejectedVersion() throws Exception {
+        try (Memory memory = new Memory(directory);
+                ConfigurableApplicationContext blue = run(memory, "blue", "servlet", Caching.class);
+                ConfigurableApplicationContext green = run(memory, "green", "servlet", Caching.class)) {
+            Cache ofBlue = blue.getBean(CacheManager.class).getCache("quotes");
+            Cache ofGreen = green.getBean(CacheManager.class).getCache("quotes");
+            ofBlue.put("tea", "blue");
+
+            assertThat(switchTo(green, false).outcome()).isEqualTo(SwitchStep.COMMITTED);
+            Await.until("a hit", () -> ofGreen.get("tea") != null);
+            ofGreen.put("cup", "green");
+            SharedMap<String, String> entries =
+                    blue.getBean(SharedState.class).cache("pages", Codec.text(String::valueOf, text -> text), 1 << 20);
+            entries.put("home", "green");
+
+            Await.get(blue.getBean(BlueGreen.class).rollBack());
+
+            Await.until("all caches are empty", () -> entries.size() == 0);
+            Await.until("green stores nothing", () -> {
+                ofGreen.put("pot", "green");
+                return ((SharedMap<?, ?>) ofBlue.getNativeCache()).size() == 0;
+            });
         }
     }
 
@@ -206,8 +242,9 @@ class BlueGreenPropertyTest {
         return result.get();
     }
 
-    private ConfigurableApplicationContext run(Memory memory, String colour, String web) {
+    private ConfigurableApplicationContext run(Memory memory, String colour, String web, Class<?>... more) {
         SpringApplication application = new SpringApplication(Shop.class);
+        application.addPrimarySources(List.of(more));
         application.addInitializers((GenericApplicationContext context) -> {
             context.registerBean("store", ConfigurationStore.class, memory.store::connect);
             context.registerBean("transport", Transport.class, memory.network::transport);
@@ -216,6 +253,7 @@ class BlueGreenPropertyTest {
                 "--spring.application.name=orders",
                 "--spring.main.web-application-type=" + web,
                 "--handover.blue-green.colour=" + colour,
+                "--handover.cache.enabled=" + (more.length > 0),
                 "--handover.blue-green.bake-time=300ms",
                 "--handover.blue-green.min-requests=20",
                 "--handover.blue-green.latency-slack=10s",

@@ -1,6 +1,7 @@
 package dev.handover.takeover.bluegreen;
 
 import dev.handover.event.HaEvent.SwitchStep;
+import dev.handover.replication.internal.colours.ColourClaims.Rejection;
 import dev.handover.replication.internal.colours.ReleaseView;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +22,9 @@ final class ReleaseViews {
 
     /** Called on the loop. */
     void update(SwitchRecord record, Evidence evidence, String waitsFor, boolean worse) {
+        boolean isRejected = record.versions().isRejected(instance.colour(), instance.version())
+                && !record.live().equals(instance.colour());
+        instance.claim().publishRejection(new Rejection(isRejected, record.rejection()));
         Switching open = record.open();
         Latest before = latest;
         Evidence kept = before == null ? null : before.baking();

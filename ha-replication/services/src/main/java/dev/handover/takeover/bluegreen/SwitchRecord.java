@@ -73,6 +73,26 @@ record SwitchRecord(
         return current != null && current.isOpen() ? current : null;
     }
 
+    /**
+     * Returns the id of the last switch if it has left a rejected version; otherwise null. An order to the wanted
+     * version counts if the colour that it left had no instance, because its version is then unknown.
+     */
+    @Nullable
+    UUID rejection() {
+        Switching current = last;
+        if (current == null) {
+            return null;
+        }
+        boolean hasFailed = current.step() == SwitchStep.ROLL_BACK
+                || current.step() == SwitchStep.ROLLED_BACK
+                || current.step() == SwitchStep.ABORTED;
+        Release left = hasFailed ? current.target() : current.source();
+        boolean isUnknown = left.versions().isEmpty()
+                && !current.trial()
+                && versions.wanted().colour().equals(current.to());
+        return isUnknown || versions.isRejected(left) ? current.id() : null;
+    }
+
     /** Returns the first roll-back of the open switch; null if none has begun. */
     @Nullable
     HistoryLine begunRollBack() {

@@ -76,7 +76,7 @@ final class CacheEvictions {
         this.name = name;
         this.map = map;
         access = shared.internals();
-        stamps = shared.cache(STAMPS, EntryFormat.BYTES, StampTrimmer.MAX_BYTES);
+        stamps = stampsOf(shared);
         trimmer = new StampTrimmer(shared, stamps);
         prefix = name + "/";
         index = new KeyIndex(access, map, stamps, prefix, codec);
@@ -325,12 +325,25 @@ final class CacheEvictions {
     }
 
     private void removeAll() {
-        stamps.put(prefix, stamp());
-        map.clear();
-        access.awaitOwnChanges();
+        removeAll(environment, shared, name);
+    }
+
+    /** Clears any cache, which this instance need not have opened. */
+    static void removeAll(Environment environment, SharedState shared, String name) {
+        stampsOf(shared).put(name + "/", stamp(environment));
+        shared.internals().awaitClearing(name);
+        shared.internals().awaitOwnChanges();
+    }
+
+    private static SharedMap<String, byte[]> stampsOf(SharedState shared) {
+        return shared.cache(STAMPS, EntryFormat.BYTES, StampTrimmer.MAX_BYTES);
     }
 
     private byte[] stamp() {
+        return stamp(environment);
+    }
+
+    private static byte[] stamp(Environment environment) {
         return ByteBuffer.allocate(Long.BYTES + 1)
                 .putLong(environment.random().nextLong())
                 .array();

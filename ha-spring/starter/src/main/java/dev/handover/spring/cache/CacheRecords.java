@@ -14,12 +14,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * "cache/" name of the bean "/" name of the cache = nothing
+ * "cleared/" reason                               = nothing
  * </pre>
  *
- * The records are in a cache, so one can be lost. The next put restores it.
+ * The records are in a cache, so one can be lost. The next put restores a name, and a clearing is repeated.
  */
 final class CacheRecords {
     private static final String NAME = "handover.caches";
+    private static final String CLEARED = "cleared/";
     private static final long BYTES = 1 << 20;
 
     private final SharedAccess access;
@@ -41,6 +43,15 @@ final class CacheRecords {
         if (own != null && access.peek(records, own + cache) == null) {
             put.put(records, own + cache, new byte[0]);
         }
+    }
+
+    boolean wasClearedFor(String reason) {
+        return access.peek(records, CLEARED + reason) != null;
+    }
+
+    /** Waits for the group. */
+    void setClearedFor(String reason) {
+        records.put(CLEARED + reason, new byte[0]);
     }
 
     /** Returns the caches that have entries in this instance's copy. */

@@ -1,14 +1,20 @@
 package dev.handover.spring.cache;
 
+import dev.handover.HandoverException;
 import dev.handover.Registration;
 import dev.handover.internal.Environment;
 import dev.handover.logging.internal.Loggers;
 import dev.handover.shared.SharedState;
+import dev.handover.shared.internal.adapters.SharedAccess;
 import dev.handover.spring.internal.cacheaccess.CacheAccess;
 import dev.handover.spring.internal.cacheaccess.CacheCounts;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -18,6 +24,9 @@ import org.slf4j.Logger;
 /** Looks after all caches of one manager, from its start to its end. */
 final class CacheUpkeep implements CacheAccess {
     private static final Logger LOG = Loggers.of(SharedCacheManager.class);
+    /** The beginning of the names of the caches with stamps and records. */
+    private static final String OWN_CACHES = "handover.";
+
     private static final long PAUSE_SECONDS = 5;
     private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -27,10 +36,14 @@ final class CacheUpkeep implements CacheAccess {
     private final Consumer<String> opener;
     private final List<SharedCache> caches = new CopyOnWriteArrayList<>();
 
+    /** The reasons for clearing all caches that are due. */
+    private final Set<String> due = ConcurrentHashMap.newKeySet();
+
     // Guarded by this.
     private final List<Consumer<SharedCache>> listeners = new ArrayList<>();
     private @Nullable CacheRecords records;
     private @Nullable Registration timer;
+    private boolean isRejected;
 
     /** @param opener creates the cache with a name, if the manager allows it */
     CacheUpkeep(Environment environment, SharedState shared, Consumer<String> opener) {
@@ -48,6 +61,7 @@ final class CacheUpkeep implements CacheAccess {
 
     synchronized void add(SharedCache cache) {
         caches.add(cache);
+        cache.writes().setRejected(isRejected);
         listeners.forEach(listener -> listener.accept(cache));
     }
 
@@ -80,8 +94,50 @@ final class CacheUpkeep implements CacheAccess {
     }
 
     private void tick() {
+        clearIfDue();
         open(filled());
         caches.forEach(cache -> cache.writes().removeOutliving());
+    }
+
+    @Override
+    public synchronized void setRejected(boolean value) {
+        if (value != isRejected) {
+            isRejected = value;
+            caches.forEach(cache -> cache.writes().setRejected(value));
+        }
+    }
+
+    @Override
+    public void clearOnce(String reason, Duration delay) {
+        environment.timers().after(delay.toNanos(), TimeUnit.NANOSECONDS, () -> {
+            due.add(reason);
+            environment.timers().execute(this::clearIfDue);
+        });
+    }
+
+    /** A following site gets the clearing from the leading one. */
+    private void clearIfDue() {
+        if (due.isEmpty() || !hasStarted()) {
+            return;
+        }
+        SharedAccess access = shared.internals();
+        for (String reason : due) {
+            if (!access.isRecent() || CacheEvictions.followsOtherSite(access) || !due.remove(reason)) {
+                continue;
+            }
+            try {
+                if (!records().wasClearedFor(reason)) {
+                    Set<String> names = new TreeSet<>(access.cacheNames());
+                    names.removeIf(name -> name.startsWith(OWN_CACHES));
+                    names.forEach(name -> CacheEvictions.removeAll(environment, shared, name));
+                    records().setClearedFor(reason);
+                    LOG.info("The caches {} were cleared: {}", names, reason);
+                }
+            } catch (HandoverException e) {
+                due.add(reason);
+                LOG.warn("The caches are not cleared yet ({}). It is tried again: {}", reason, e.getMessage());
+            }
+        }
     }
 
     @Override
@@ -99,6 +155,7 @@ final class CacheUpkeep implements CacheAccess {
         synchronized (this) {
             if (timer != null) {
                 timer.close();
+                timer = null;
             }
         }
         long began = environment.nanoTime();

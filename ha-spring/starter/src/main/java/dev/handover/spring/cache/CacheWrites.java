@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -54,6 +55,8 @@ final class CacheWrites {
 
     private volatile @Nullable HandoverException outage;
     private volatile long sweptNanos;
+    private volatile boolean isRejected;
+    private final AtomicBoolean hasStored = new AtomicBoolean();
 
     CacheWrites(
             Environment environment,
@@ -80,10 +83,18 @@ final class CacheWrites {
         return access.isRecent() && !evictions.isPending(key) ? evictions.peek(key) : null;
     }
 
-    /** Returns null, and logs why, if the value cannot be encoded. */
+    /** Stops or resumes the storing of values. Those that this instance has stored go with all others. */
+    void setRejected(boolean value) {
+        isRejected = value;
+        if (value && hasStored.getAndSet(false)) {
+            evictions.clearLater();
+        }
+    }
+
+    /** Returns null if the value may not be stored, or cannot be encoded, which it logs. */
     byte @Nullable [] encoded(Supplier<byte[]> value) {
         try {
-            return value.get();
+            return isRejected ? null : value.get();
         } catch (RuntimeException e) {
             log.report(e);
             return null;
@@ -127,8 +138,15 @@ final class CacheWrites {
         evictions.beforePut(key);
         records.add(put, cache);
         byte[] entry = EntryFormat.entry(key, value);
-        boolean isDone =
-                (timeToLive == null ? put.put(map, name, entry) : put.put(map, name, entry, timeToLive)).commit();
+        boolean isDone;
+        try {
+            isDone = (timeToLive == null ? put.put(map, name, entry) : put.put(map, name, entry, timeToLive)).commit();
+        } finally {
+            hasStored.set(true); // before the check, so that either the check or setRejected removes the value
+            if (isRejected) {
+                evictions.evictLater(key);
+            }
+        }
         if (isDone) {
             evictions.afterPut(key, name);
         }

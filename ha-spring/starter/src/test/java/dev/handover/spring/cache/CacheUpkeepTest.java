@@ -124,6 +124,55 @@ class CacheUpkeepTest {
     }
 
     @Test
+    void shouldClearAllCachesOnceForAReasonAlsoAfterAnOutage() throws Exception {
+        Cache unrecorded = manager("node-1").getCache("prices");
+        unrecorded.put(1, "rejected");
+        SharedCacheManager manager = bean("node-2", "caches");
+        pass(2);
+        cluster.isolate("node-2");
+
+        manager.internals().clearOnce("roll-back", Duration.ZERO);
+        pass(20);
+        cluster.heal();
+        cluster.awaitInSync();
+        pass(12);
+
+        assertThat(unrecorded.get(1)).isNull();
+        unrecorded.put(1, "later");
+        bean("node-3", "caches").internals().clearOnce("roll-back", Duration.ZERO);
+        pass(6);
+        assertThat(unrecorded.get(1)).as("a later start keeps the caches warm").isNotNull();
+    }
+
+    @Test
+    void shouldLeaveNoValueOfARejectedVersionButStillEvict() throws Exception {
+        Cache blue = bean("node-1", "caches").getCache("prices");
+        SharedCacheManager rejected = bean("node-2", "caches");
+        Cache green = rejected.getCache("prices");
+        green.put(1, "green");
+
+        green.get(2, () -> {
+            rejected.internals().setRejected(true);
+            return "green";
+        });
+        pass(1);
+        blue.put(3, "blue");
+        blue.put(4, "blue");
+        green.put(3, "green");
+        green.putIfAbsent(5, "green");
+        green.get(6, () -> "green");
+        rejected.getCache("later").put(1, "green");
+        pass(1);
+
+        assertThat(List.of(1, 2, 3, 5, 6)).allMatch(key -> blue.get(key) == null);
+        assertThat(rejected.getCache("later").get(1)).isNull();
+        assertThat(blue.get(4)).isNotNull();
+        rejected.internals().setRejected(false);
+        green.put(1, "next trial");
+        assertThat(blue.get(1, String.class)).isEqualTo("next trial");
+    }
+
+    @Test
     void shouldFinishEvictionsAtItsEndOrNameTheirCaches(CapturedOutput output) throws Exception {
         Cache server = bean("node-1", "caches").getCache("prices");
         server.put(1, "older");

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
@@ -46,6 +47,14 @@ public final class ColourClaims {
      */
     public record Finishing(Object election, String job, Collection<String> dependents) {}
 
+    /**
+     * What a service has rejected, by a failed switch or by going back.
+     *
+     * @param ofThisInstance whether this instance's version is rejected, and is not live in a further trial
+     * @param switchId that of the last switch, if it has rejected any version
+     */
+    public record Rejection(boolean ofThisInstance, @Nullable UUID switchId) {}
+
     public ColourClaims(Environment environment) {
         runs = new NodeRuns(environment, this::moveOf, this::changed);
     }
@@ -70,6 +79,7 @@ public final class ColourClaims {
         private volatile Move move = Move.REJECTION;
         private volatile String outage = "";
         private volatile boolean standIn;
+        private volatile Rejection rejection = new Rejection(false, null);
         private volatile Supplier<@Nullable ReleaseView> view = () -> null;
 
         private Claim(String service, Collection<GroupId> named, boolean namesNone) {
@@ -136,6 +146,13 @@ public final class ColourClaims {
         /** Publishes whether another version than the wanted one serves. */
         public void publishStandIn(boolean value) {
             standIn = value;
+        }
+
+        public void publishRejection(Rejection value) {
+            if (!value.equals(rejection)) {
+                rejection = value;
+                changed();
+            }
         }
 
         @Override
@@ -227,7 +244,7 @@ public final class ColourClaims {
         listeners.forEach(Runnable::run);
     }
 
-    /** Calls the listener when a service begins or ceases to hold jobs back. It must not block. */
+    /** Calls the listener when a service begins or ceases to hold jobs back, or rejects. It must not block. */
     public Registration onChange(Runnable listener) {
         listeners.add(listener);
         return () -> listeners.remove(listener);
@@ -243,6 +260,11 @@ public final class ColourClaims {
         return claims.stream()
                 .flatMap(claim -> Stream.ofNullable(claim.view.get()))
                 .toList();
+    }
+
+    /** Returns one for each service. */
+    public List<Rejection> rejections() {
+        return claims.stream().map(claim -> claim.rejection).toList();
     }
 
     public boolean hasStandIn() {

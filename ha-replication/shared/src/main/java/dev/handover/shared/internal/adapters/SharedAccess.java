@@ -41,6 +41,12 @@ public interface SharedAccess {
 
     // ---- caches in the own copy
 
+    /** Returns the names of the caches that have entries. */
+    List<String> cacheNames();
+
+    /** Removes all entries of the cache with this name, and leaves its size as it is. */
+    void awaitClearing(String cache);
+
     /** Returns the number of entries of the cache with this name. */
     int sizeOfCache(String name);
 

@@ -49,6 +49,7 @@ final class CacheBeans implements DestructionAwareBeanPostProcessor, PriorityOrd
     public void afterSingletonsInstantiated() {
         if (hasManager) {
             DeclaredCaches.open(beans);
+            RejectedVersions.watch(beans);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.handover.spring.internal.cacheaccess;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.function.Consumer;
 
@@ -18,6 +19,15 @@ public interface CacheAccess {
 
     /** Calls the listener for each cache that exists, and for each later one. */
     void onCache(Consumer<CacheCounts> listener);
+
+    /** An instance whose version is rejected clears the caches that it has filled, and stores no more values. */
+    void setRejected(boolean isRejected);
+
+    /**
+     * Clears all caches of the shared state after a delay, unless any instance has done so for this reason. A failure
+     * is repeated.
+     */
+    void clearOnce(String reason, Duration delay);
 
     /** Waits briefly for evictions that run in the background, and logs those that remain. */
     void close();
