@@ -136,6 +136,13 @@ class DevelopPageTest {
     }
 
     @Test
+    void shouldNameTheRemedyIfCachesMeetAMock() {
+        assertThatThrownBy(() -> prepare("WithCaches"))
+                .rootCause()
+                .hasMessageContainingAll("is a mock", "caches", "@MockitoSpyBean");
+    }
+
+    @Test
     void shouldAcceptAMockThatOnlyTheApplicationUses() throws Exception {
         prepare("WithNeither");
         assertThat(context.getApplicationContext().getBean(SharedState.class).map("prices"))

@@ -5,6 +5,7 @@ import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.typed.Codec;
 import dev.handover.shared.SharedMap;
 import dev.handover.shared.SharedState;
+import dev.handover.shared.internal.adapters.MockCheck;
 import dev.handover.spring.internal.cacheaccess.CacheAccess;
 import dev.handover.spring.internal.properties.UnknownProperties;
 import dev.handover.spring.internal.serialization.FilteredSerialization;
@@ -85,7 +86,7 @@ public final class SharedCacheManager implements CacheManager {
 
     SharedCacheManager(Environment environment, SharedState shared, Codec<Object> codec) {
         this.environment = environment;
-        this.shared = Objects.requireNonNull(shared, "shared");
+        this.shared = MockCheck.requireReal(Objects.requireNonNull(shared, "shared"), "caches");
         this.codec =
                 codec instanceof FilteredSerialization java ? java.exact() : Objects.requireNonNull(codec, "codec");
         upkeep = new CacheUpkeep(environment, shared, this::getCache);
