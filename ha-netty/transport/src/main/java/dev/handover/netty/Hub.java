@@ -266,6 +266,16 @@ final class Hub {
         }
     }
 
+    void cannotDialBack(NodeId peer, InetSocketAddress at) {
+        LOG.warn(
+                "{}: cannot reach {}: it is connected, but does not answer at {}. Until it does, only time-outs detect"
+                        + " its end, and two such nodes cannot connect. Allow connections to that address, or correct"
+                        + " its handover.transport.advertised-host, the voters setting or the name server",
+                self,
+                peer,
+                at);
+    }
+
     void handshakeTimedOut(NodeId peer, String reason) {
         if (logGate.opens("handshake " + peer, System.nanoTime())) {
             LOG.warn(

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * address, and is repeated until that process answers. Confined to the event loop.
  */
 final class ProcessAddress {
+    /** An address may be outdated for a moment after a restart. */
+    private static final int FAILURES_TO_WARN = 3;
+
     private final Hub hub;
     private final NodeId peer;
     private final Runnable onIdleClose;
@@ -37,6 +40,7 @@ final class ProcessAddress {
     private boolean connected;
     private @Nullable InetSocketAddress announced;
     private int failures;
+    private boolean hasWarned;
     /** Number of the present check. It grows when a check is abandoned, so that its outcome is ignored. */
     private int check;
 
@@ -95,6 +99,7 @@ final class ProcessAddress {
             process = incarnation;
             proven = false;
             failures = 0;
+            hasWarned = false;
             locate(null);
         }
         proven |= dialled != null;
@@ -172,11 +177,10 @@ final class ProcessAddress {
         }
         if (!answer.dropped()) { // a process that is closing drops new connections
             locate(null);
-            hub.dialFailed(
-                    peer,
-                    "it is connected, but does not answer at " + at + ". Until it does, only time-outs detect its end."
-                            + " If this lasts, correct its address in the voters setting or the name server, or have it"
-                            + " advertise one that this host reaches");
+            if (failures >= FAILURES_TO_WARN && !hasWarned) {
+                hasWarned = true;
+                hub.cannotDialBack(peer, at);
+            }
         }
         failures++;
         Options options = hub.options();

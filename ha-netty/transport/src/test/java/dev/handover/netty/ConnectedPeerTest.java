@@ -2,6 +2,10 @@ package dev.handover.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.handover.Await;
 import dev.handover.FreePort;
 import dev.handover.GroupId;
@@ -22,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** A node learns the address of a peer that has already connected, and with which it has no group in common. */
 @Timeout(120)
@@ -81,6 +86,28 @@ class ConnectedPeerTest {
                     .filteredOn(call -> call.peer().equals(PEER))
                     .extracting(Node.Call::what)
                     .containsExactly("connected");
+        }
+    }
+
+    @Test
+    void shouldWarnOfAConnectedPeerThatItCannotDial() throws Exception {
+        Logger log = (Logger) LoggerFactory.getLogger(NettyTransport.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        log.addAppender(lines);
+        InetSocketAddress wrong = unusedAddress();
+        try (Node node = start("a").withGroups();
+                Stranger peer = new Stranger(node.address()).withGroup(Node.GROUP)) {
+            connect(peer, node);
+
+            node.transport.connectTo(Map.of(PEER, wrong));
+
+            String expected = "cannot reach m: it is connected, but does not answer at " + wrong;
+            Await.value(expected, () -> List.copyOf(lines.list), logged -> logged.stream()
+                    .anyMatch(line -> line.getLevel() == Level.WARN
+                            && line.getFormattedMessage().contains(expected)));
+        } finally {
+            log.detachAppender(lines);
         }
     }
 
