@@ -73,6 +73,10 @@ public interface Environment {
     /** Returns a UUID like {@link UUID#randomUUID}. */
     UUID randomUuid();
 
+    /** Returns an environment variable of the process; null if it is not set. */
+    @Nullable
+    String variable(String name);
+
     // ---- timers and threads
 
     /** Returns the timers for everything that needs no threads of its own. */

@@ -53,6 +53,11 @@ final class SystemEnvironment implements Environment {
     }
 
     @Override
+    public @Nullable String variable(String name) {
+        return System.getenv(name);
+    }
+
+    @Override
     public Scheduler timers() {
         return timers;
     }

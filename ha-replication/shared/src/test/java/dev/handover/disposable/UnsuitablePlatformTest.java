@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -55,8 +54,10 @@ class UnsuitablePlatformTest {
         }
     }
 
-    @Test
-    void shouldServeOnOneInstanceAtATimeIfTheyCannotReachEachOther() {
+    @ParameterizedTest
+    @ValueSource(strings = {"K_SERVICE", "DYNO"})
+    void shouldServeOnOneInstanceAtATimeIfTheyCannotReachEachOther(String variable) {
+        pods.settings = builder -> pods.simulator.currentProcess().setVariable(variable, "shop");
         Pod first = pods.start(1).get(0);
         pods.network.cutOneWay("pod-0", "pod-1");
         pods.network.cutOneWay("pod-1", "pod-0");

@@ -26,6 +26,11 @@ class DisposableDisastersTest {
     }
 
     @Test
+    void shouldLetStrandedInstancesGiveWay() {
+        run(StrandedInstances::new);
+    }
+
+    @Test
     void shouldLoseNothingToAPoisonCommand() {
         run(PoisonCommand::new);
     }

@@ -35,7 +35,7 @@ final class Procedures {
             KilledMembers::new,
             CrashLoop::new,
             CutOffInstances::new,
-            CutOffInstances::new,
+            StrandedInstances::new,
             DatabaseOutage::new,
             DatabaseRestore::new,
             UnseenRemoval::new,

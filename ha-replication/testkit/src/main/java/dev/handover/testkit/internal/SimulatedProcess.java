@@ -42,6 +42,7 @@ public final class SimulatedProcess implements Environment {
     private static final long BEGINNING_MILLIS = Simulator.BEGINNING.toEpochMilli();
 
     private final Simulator simulator;
+    private final Map<String, String> variables = new HashMap<>();
     private final String name;
     private final double rate;
     private final SplittableRandom random;
@@ -154,6 +155,15 @@ public final class SimulatedProcess implements Environment {
     /** Moves the wall clock forward, or back with a negative time. */
     public void shiftWallClock(Duration time) {
         wallAheadMillis += time.toMillis();
+    }
+
+    public void setVariable(String variable, String value) {
+        variables.put(variable, value);
+    }
+
+    @Override
+    public @Nullable String variable(String variable) {
+        return variables.get(variable);
     }
 
     /** Returns the number of threads and pending timers. */

@@ -74,6 +74,7 @@ public final class DisposableExtension implements NodeExtension {
     private final NetworkParts parts;
     private final NoticeWaits waits;
     private final EarlyNotices earlyNotices;
+    private final UnreachedNodes unreached;
     private final Map<GroupId, OfGroup> groups = new ConcurrentSkipListMap<>();
     private final Map<GroupId, CompletableFuture<Boolean>> lastLogs = new ConcurrentHashMap<>();
     private final AtomicBoolean isWatching = new AtomicBoolean();
@@ -96,6 +97,7 @@ public final class DisposableExtension implements NodeExtension {
         environment = node.environment();
         waits = new NoticeWaits(environment, RecordRegisters.of(environment, node.configurationStore()));
         earlyNotices = new EarlyNotices(node, registers, waits);
+        unreached = new UnreachedNodes(node);
         workers = environment.newPool("handover-" + node.self() + "-restart", WORKERS, Duration.ofSeconds(5));
         parts = new NetworkParts(node, workers);
     }
@@ -119,6 +121,7 @@ public final class DisposableExtension implements NodeExtension {
             isCutOff |= home != null && group.stepDown.isCutOff();
         }
         parts.report(isCutOff);
+        unreached.warnOfUnconnected(groups.keySet());
         waits.advance();
     }
 
@@ -294,7 +297,7 @@ public final class DisposableExtension implements NodeExtension {
                     register,
                     stepDown,
                     replica.guarantees().durability().loneLeaseNanos());
-            restart = new GroupRestart(replica, register, attempt, workers, earlyNotices, waits);
+            restart = new GroupRestart(replica, register, attempt, workers, earlyNotices, waits, unreached);
         }
 
         @Override

@@ -75,6 +75,7 @@ final class GroupRestart {
     private @Nullable Wait noticeWait;
 
     private final StoreContact contact = new StoreContact();
+    private final Stranding stranding;
 
     private Instant leaderlessSince;
     private long leaderSeenNanos;
@@ -95,7 +96,9 @@ final class GroupRestart {
             Restarter attempt,
             Executor worker,
             EarlyNotices otherGroups,
-            NoticeWaits waits) {
+            NoticeWaits waits,
+            UnreachedNodes unreached) {
+        stranding = new Stranding(replica, unreached);
         this.waits = waits;
         this.otherGroups = otherGroups;
         this.replica = replica;
@@ -115,6 +118,7 @@ final class GroupRestart {
         state = now;
         noticeWait = waits.read(replica.group(), now);
         long nanos = environment.nanoTime();
+        stranding.read(before, now, nanos);
         boolean isOver = now != null && presentWait().leftNanos(waitNanos(now, steadyKind(now)), nanos) <= 0;
         contact.answered(nanos, isOver && presentWait().hasNotice());
         if (now != null && (before == null || !now.isSameWait(before))) {
@@ -155,6 +159,8 @@ final class GroupRestart {
         }
         if (now == null || known == null || !mayLead(known) || !isFrozen && !isOutsider(now, known)) {
             return;
+        } else if (holdNanos(now, nanos) > 0) { // D14: it neither offers its copy nor loads the state
+            return;
         }
         Notice notice = now.group().notice();
         if (notice != null && (isFrozen || replica.guarantees().isReplaceable(known))) {
@@ -166,6 +172,11 @@ final class GroupRestart {
             // D2: a notice prevents further store leases
             register.offer(RestartRules.notice(now, environment.random().nextLong()));
         }
+    }
+
+    private long holdNanos(State now, long nanos) {
+        boolean isVacant = now.group().notice() != null || now.group().isClosed();
+        return isVacant ? stranding.holdNanos(now, presentWait().learnedNanos, nanos) : 0;
     }
 
     private synchronized void checkAgain() {
@@ -366,7 +377,12 @@ final class GroupRestart {
     /** Returns why the group has no leader, and when it will have one; empty if it does not wait for a restart. */
     synchronized String awaited() {
         State now = state;
-        if (!problem.isEmpty()) {
+        long held = now == null ? 0 : holdNanos(now, environment.nanoTime());
+        if (held > 0) {
+            return "This instance has never reached the in-sync replicas, although they were running. It gives way to"
+                    + " instances that start later. If there is none, and the replicas have ended, the group continues"
+                    + " here in about " + (TimeUnit.NANOSECONDS.toSeconds(held) + 1) + " s";
+        } else if (!problem.isEmpty()) {
             return "The group cannot continue" + from("its archive") + ": " + problem;
         } else if (now != null && now.group().isClosed()) {
             return "The last instance has stopped in order, and the group is being "

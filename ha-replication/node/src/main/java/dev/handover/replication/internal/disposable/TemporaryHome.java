@@ -57,7 +57,7 @@ public final class TemporaryHome implements AutoCloseable {
     public static TemporaryHome create(@Nullable Path given) {
         Path parent = given != null ? given : Path.of(System.getProperty("java.io.tmpdir"));
         Environment environment = Environment.of(parent);
-        NodeId id = idOf(environment == Environment.SYSTEM ? System.getenv("HOSTNAME") : null, environment);
+        NodeId id = idOf(environment.variable("HOSTNAME"), environment);
         Path directory = parent.resolve(PREFIX + id);
         try {
             Files.createDirectories(parent);

@@ -37,6 +37,7 @@
  * <li>Limiting what the archive lacks: {@code LossBound}, {@code WriteWindow}, {@code UploadAfterFault}
  * <li>A database that was restored: {@code RollbackCheck}
  * <li>A split network: {@code MinorityStepDown}, {@code NetworkParts}
+ * <li>An instance that never reaches the members, such as a laptop: {@code Stranding}, {@code UnreachedNodes}
  * <li>Elections, which work in this way also on nodes with disks: {@code ElectionRestart}
  * </ul>
  *
