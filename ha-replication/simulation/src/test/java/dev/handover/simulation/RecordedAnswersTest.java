@@ -13,12 +13,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.handover.CommandRejectedException;
 import dev.handover.Configuration;
 import dev.handover.Tier;
-import dev.handover.archive.internal.database.WriteThroughRows.Mark;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.LogPosition;
 import dev.handover.replication.internal.replica.Replica;
-import dev.handover.replication.internal.writethrough.Inheritance;
 import dev.handover.replication.protocol.internal.Effect;
+import dev.handover.replication.protocol.internal.Event;
 import dev.handover.replication.protocol.internal.LogEntry;
 import dev.handover.simulation.Bank.Pod;
 import dev.handover.simulation.Bank.Trait;
@@ -255,7 +254,7 @@ class RecordedAnswersTest {
 
     /**
      * The archive may end with a rejected command whose record is only among the inherited rows. A restart that does
-     * not see those rows applies that command with its own rules. Its thread can continue at once, as this stage does.
+     * not see those rows applies that command with its own rules. Its thread can continue at once, as this task does.
      */
     @Test
     void shouldShowInheritedEntriesBeforeTheRestartContinues() {
@@ -270,9 +269,10 @@ class RecordedAnswersTest {
         LogEntry entry = LogEntry.barrier(index, known.epoch(), Long.MAX_VALUE, new byte[0]);
         var rows = new Effect.WriteThrough(known.epoch(), index == 1 ? 0 : known.epoch(), List.of(entry));
 
-        CompletableFuture<Long> seen = new Inheritance(new Mark(true, index, known.epoch()), List.of(rows))
-                .giveTo(replica, known.lineage())
-                .thenApply(isComplete -> replica.board().lastIndex());
+        CompletableFuture<Long> seen = new CompletableFuture<>();
+
+        replica.post(new Event.Inherited(known.lineage(), rows));
+        replica.node().loop().run(() -> seen.complete(replica.board().lastIndex()));
 
         assertThat(bank.ended(seen)).isCompletedWithValue(index);
     }
