@@ -124,7 +124,7 @@ public final class Mutant {
             return "protocol.internal.PreferenceTest";
         } else if (mutation.matches("e[23]-.*")) {
             return "protocol.internal.ElectionTest";
-        } else if (mutation.startsWith("r34-")) {
+        } else if (mutation.matches("r3[45]-.*")) {
             return "protocol.internal.SlowPeerTest";
         } else if (mutation.startsWith("r25")) {
             return "protocol.internal.LongPauseTest";

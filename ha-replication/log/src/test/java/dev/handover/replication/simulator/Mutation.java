@@ -199,6 +199,27 @@ public record Mutation(String rule, String name, String what, String file, Strin
                     "Math.min(grace, pledges.patienceNanos() / 10)",
                     "grace"),
             new Mutation(
+                    "R35",
+                    "r35-no-window",
+                    "sends all entries at once, so heartbeats wait behind them",
+                    "LogShipping.java",
+                    "follower.window.hasRoomFor(state.options.maxAppendBytes(), state.now)",
+                    "follower.window != null"),
+            new Mutation(
+                    "R35",
+                    "r35-window-ignores-delay",
+                    "sends more at once although the answers are late",
+                    "SendWindow.java",
+                    "quickestNanos > DELAY_NANOS",
+                    "quickestNanos < 0"),
+            new Mutation(
+                    "R35",
+                    "r35-long-message-ignored",
+                    "removes a member whose answer waits behind a long message",
+                    "FailureDetector.java",
+                    "now < peer.busyUntilNanos",
+                    "now == peer.busyUntilNanos"),
+            new Mutation(
                     "R7",
                     "r7-policy-leads-on",
                     "goes on leading while its own disk does nothing",

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 class MutationTest {
     private static final List<String> RULES = List.of(
             "R2", "R3", "R4", "R6", "R7", "R8", "R10", "R11", "R15", "R16", "R17", "R23", "R25", "R26", "R27", "R28",
-            "R30", "R33", "R34");
+            "R30", "R33", "R34", "R35");
 
     private static List<Mutation> all() {
         return Stream.of(

@@ -208,7 +208,7 @@ public final class Beats {
 
     /** Part of a long message has arrived, which delays the beats behind it. */
     public void receiving(NodeId from, long now) {
-        detector.carriesLongMessage(from, now);
+        detector.carriesLongMessage(from, Integer.MAX_VALUE, now); // its size is not known
         Peer peer = peers.get(from);
         if (peer != null) {
             peer.heardNanos = now;

@@ -18,6 +18,9 @@ public final class FailureDetector {
     /** On a narrow link, heartbeats wait for so long behind this many bytes that they are missed. */
     static final int LONG_MESSAGE_BYTES = 128 << 10;
 
+    /** A narrow link carries at least 500 KB a second. */
+    private static final long NANOS_PER_BYTE = 2000;
+
     /** A harmless delay explains this multiple of silence, because the next delay may be longer. */
     private static final int MARGIN = 4;
 
@@ -96,11 +99,12 @@ public final class FailureDetector {
         peer.heardNanos = now;
     }
 
-    /** Notes that a long message travels to or from the peer, so that the messages of all groups wait behind it. */
-    void carriesLongMessage(NodeId node, long now) {
+    /** Notes that up to this many bytes travel to or from the peer, and the messages of all groups wait behind them. */
+    void carriesLongMessage(NodeId node, long bytes, long now) {
         Peer peer = peers.get(node);
         if (peer != null) {
-            peer.busyUntilNanos = now + 3 * timeoutNanos;
+            long nanos = Math.min(bytes * NANOS_PER_BYTE, 3 * timeoutNanos);
+            peer.busyUntilNanos = Math.max(peer.busyUntilNanos, now + nanos);
         }
     }
 

@@ -162,7 +162,7 @@ final class LogShipping {
         follower.next += entries.size();
         follower.sent(follower.next - 1, bytes, state.now);
         if (follower.inFlightBytes > FailureDetector.LONG_MESSAGE_BYTES) {
-            state.detector.carriesLongMessage(follower.id.node(), state.now);
+            state.detector.carriesLongMessage(follower.id.node(), follower.inFlightBytes, state.now);
         }
     }
 

@@ -10,7 +10,7 @@ import dev.handover.ReplicaId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The limit of silence follows the delays that have proved harmless (R34). */
+/** The limit of silence follows the delays that have proved harmless (R34), and the bytes in flight (R35). */
 class SlowPeerTest {
     private FailureDetector detector = new FailureDetector(500 * MILLIS, 3000 * MILLIS);
 
@@ -178,6 +178,56 @@ class SlowPeerTest {
         bench.step(new Event.JobPatience(1000 * MILLIS));
 
         assertThat(limit(bench)).isEqualTo(500);
+    }
+
+    @Test
+    void shouldKeepASilentMemberOnlyAsLongAsTheBytesInFlightExplain() {
+        assertThat(limitBehind(100)).isEqualTo(400);
+        assertThat(limitBehind(160)).isEqualTo(400);
+        assertThat(limitBehind(401)).isEqualTo(800);
+        assertThat(limitBehind(1000)).isEqualTo(1400);
+        assertThat(limitBehind(16_000)).isEqualTo(1400);
+    }
+
+    private long limitBehind(int kilobytes) {
+        detector = new FailureDetector(500 * MILLIS, 3000 * MILLIS);
+        CoreBench bench = leaderOf(B);
+        bench.propose("x".repeat(kilobytes * 1000));
+        return limit(bench);
+    }
+
+    @Test
+    void shouldNotWaitLongerForALeaderThatHasSentALongMessage() {
+        CoreBench bench = follower();
+        detector.carriesLongMessage(A.node(), 1_000_000, 0);
+
+        assertThat(limit(bench)).isEqualTo(500);
+        assertThat(bench.last(Effect.CompareAndSet.class).next().inSync()).containsExactly(B);
+    }
+
+    @Test
+    void shouldSendMoreAtOnceOnlyAfterAQuickAcknowledgement() {
+        assertSentAfterAcknowledgement(10, 2);
+        assertSentAfterAcknowledgement(200, 1);
+    }
+
+    private void assertSentAfterAcknowledgement(int millis, int messages) {
+        detector = new FailureDetector(500 * MILLIS, 3000 * MILLIS);
+        CoreBench bench = leaderOf(B);
+        bench.propose("small");
+        bench.acknowledge(B);
+        long first = bench.core.status().lastIndex() + 1;
+        for (int i = 0; i < 5; i++) {
+            bench.propose("x".repeat(600_000));
+        }
+        pass(bench, millis);
+        bench.forget();
+
+        bench.receive(B, new Message.Ack(bench.core.status().epoch(), first, 0));
+
+        assertThat(bench.sent(Message.Append.class))
+                .filteredOn(append -> !append.entries().isEmpty())
+                .hasSize(messages);
     }
 
     @Test
