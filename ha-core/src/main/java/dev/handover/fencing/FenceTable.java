@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads and writes the rows of one resource in the table {@value FenceDialect#TABLE}, on connections of the caller.
  *
- * <p>One row has the epoch. If the resource has an owner, a second row has a negative hash of the owner's name. It is
- * no column, because an application may lack the right to alter the table.
+ * <p>One row has the epoch. If the resource has an owner, a second row has a negative hash of the owner's name; 0
+ * means none. It is no column, because an application may lack the right to alter the table.
  */
 final class FenceTable {
     static final int MAX_NAME_LENGTH = 200;
@@ -40,10 +40,7 @@ final class FenceTable {
         return resource;
     }
 
-    /**
-     * Returns the row whose name has this suffix. It follows this one in the index, so that MySQL's gap locks for
-     * different resources do not meet.
-     */
+    /** Returns the row whose name has this suffix. */
     FenceTable beside(String suffix) {
         boolean fits = resource.length() + suffix.length() <= MAX_NAME_LENGTH;
         return new FenceTable((fits ? resource : Long.toHexString(hash(resource))) + suffix);
@@ -60,7 +57,7 @@ final class FenceTable {
 
     /**
      * Does the same as {@link #admit(Connection, long)} for an owner, which claims a resource that has none. A refusal
-     * changes neither row, even if the caller commits. So a cluster whose epoch is too low claims nothing.
+     * changes neither epoch nor owner, even if the caller commits. So a cluster whose epoch is too low claims nothing.
      */
     void admit(Connection connection, long epoch, @Nullable String owner) throws SQLException {
         if (owner == null) {
@@ -74,8 +71,11 @@ final class FenceTable {
         }
         FenceTable claim = beside(OWNER_SUFFIX);
         long id = hash(owner) | Long.MIN_VALUE;
+        if (dialect == FenceDialect.MYSQL) { // reading a missing row would lock the gap that new resources need
+            claim.insert(connection, dialect.insert() + " ON DUPLICATE KEY UPDATE epoch = epoch", 0);
+        }
         Long present = claim.select(connection, dialect.selectLocked());
-        if (present != null && present != id) {
+        if (present != null && present != 0 && present != id) {
             throw new FencedException("'" + resource + "' belongs to another cluster than '" + owner + "', and the"
                     + " epochs of two clusters cannot be compared. Give each cluster its own database or resource. If '"
                     + owner + "' replaces the other one, as after a rename, stop that one and run: "
@@ -83,7 +83,9 @@ final class FenceTable {
         }
         admit(connection, epoch);
         if (present == null) {
-            claim.insert(connection, dialect, id);
+            claim.insert(connection, dialect.insert(), id);
+        } else if (present == 0) {
+            claim.update(connection, dialect, id, 0);
         }
     }
 
@@ -238,8 +240,8 @@ final class FenceTable {
         }
     }
 
-    private void insert(Connection connection, FenceDialect dialect, long value) throws SQLException {
-        try (PreparedStatement insert = connection.prepareStatement(dialect.insert())) {
+    private void insert(Connection connection, String sql, long value) throws SQLException {
+        try (PreparedStatement insert = connection.prepareStatement(sql)) {
             insert.setQueryTimeout(PREPARE_TIMEOUT_SECONDS);
             insert.setString(1, resource);
             insert.setLong(2, value);
@@ -249,7 +251,7 @@ final class FenceTable {
 
     private void insertFirstEpoch(Connection connection, FenceDialect dialect) throws SQLException {
         try {
-            insert(connection, dialect, 0);
+            insert(connection, dialect.insert(), 0);
         } catch (SQLException e) {
             if (highest(connection) == null) { // otherwise another instance has just inserted it
                 throw new SQLException(

@@ -148,7 +148,7 @@ public final class JdbcFence implements FencingGuard {
     /**
      * Returns the same fence for the epochs of one cluster. The first cluster that commits a transaction owns the
      * resource. Another one gets a {@link FencedException} with the remedy, and cannot raise the epoch. This takes two
-     * more statements in each transaction. A fence without an owner checks only the epoch.
+     * more statements in each transaction, three on MySQL and MariaDB. A fence without an owner checks only the epoch.
      *
      * @param cluster its name, the same in all instances and sites
      */

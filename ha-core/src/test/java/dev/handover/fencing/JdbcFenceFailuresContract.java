@@ -436,6 +436,21 @@ abstract class JdbcFenceFailuresContract extends JdbcFenceContract {
     }
 
     @Test
+    void shouldKeepNoClaimThatWasRefusedOrRolledBack() throws Exception {
+        fence.admit(5);
+        try (Connection connection = dataSource.getConnection()) {
+            connection.setAutoCommit(false);
+            JdbcFence laptop = fence.ownedBy("laptop");
+            laptop.check(connection, 9);
+            connection.rollback();
+            assertThatThrownBy(() -> laptop.check(connection, 1)).hasMessageContaining("seen 5");
+            connection.commit();
+        }
+        fence.ownedBy("shop").admit(6);
+        assertThatThrownBy(() -> fence.ownedBy("laptop").admit(9)).hasMessageContaining("another cluster");
+    }
+
+    @Test
     void shouldClaimAgainAfterARestoreOfAnEarlierBackup() throws Exception {
         JdbcFence shop = fence.ownedBy("shop");
         shop.admit(8);

@@ -7,7 +7,9 @@ import dev.handover.FencedException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 
@@ -71,6 +73,26 @@ abstract class JdbcFenceInnoDbContract extends JdbcFenceFailuresContract {
             holder.rollback();
         }
         assertThat(bills()).isEmpty();
+    }
+
+    /** A locking read of a missing row would lock the gap into which the second connection inserts. */
+    @Test
+    void shouldLetOtherResourcesBeginWhileOneIsClaimed() throws Exception {
+        DataSource impatient = newDatabase("&sessionVariables=innodb_lock_wait_timeout=2");
+        List<JdbcFence> fences = Stream.of("billing", "billing-1", "shipping", "ö".repeat(200), "audit")
+                .map(resource -> new JdbcFence(impatient, resource))
+                .toList();
+        try (Connection connection = impatient.getConnection()) {
+            connection.setAutoCommit(false);
+            connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+            for (JdbcFence each : fences) {
+                each.ownedBy("shop").check(connection, 3);
+            }
+            connection.commit();
+        }
+        for (JdbcFence each : fences) {
+            assertThatThrownBy(() -> each.ownedBy("laptop").admit(4)).hasMessageContaining("another cluster");
+        }
     }
 
     /** Updates that change nothing count no rows then. */
