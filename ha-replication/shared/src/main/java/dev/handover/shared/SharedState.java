@@ -399,7 +399,8 @@ public final class SharedState {
     /**
      * Gets the {@linkplain #lock lock with this name}, and holds it until this thread's Spring transaction has
      * committed or rolled back. The next holder therefore reads what this one has written. Call it before the
-     * transaction's first query, which may fix its snapshot. The same transaction can call it again.
+     * transaction's first query, which may fix its snapshot. The same transaction can call it again. Another one on
+     * this thread, as with {@code REQUIRES_NEW}, waits for the lock until its time-out.
      *
      * <p>If the lock is no longer {@linkplain SharedLock#isValid valid} just before the commit, the transaction rolls
      * back with a {@link java.util.ConcurrentModificationException}.

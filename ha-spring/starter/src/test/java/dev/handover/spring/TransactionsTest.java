@@ -139,6 +139,25 @@ class TransactionsTest {
     }
 
     @Test
+    void shouldGiveAnInnerTransactionItsOwnLocks() {
+        TransactionTemplate inner = new TransactionTemplate(transaction.getTransactionManager());
+        inner.setPropagationBehavior(TransactionTemplate.PROPAGATION_REQUIRES_NEW);
+        commit(() -> {
+            shared.lockForTransaction("outer", LONG);
+            assertThatThrownBy(() -> inner.executeWithoutResult(status -> {
+                        shared.lockForTransaction("inner", LONG);
+                        shared.lockForTransaction("outer", Duration.ofMillis(20));
+                    }))
+                    .isInstanceOf(LockTimeoutException.class);
+            assertThat(isFree("inner")).isTrue();
+            assertThat(isFree("outer")).isFalse();
+            afterCommit(() -> shared.lockForTransaction("late", LONG));
+        });
+        assertThat(isFree("outer")).isTrue();
+        assertThat(isFree("late")).isTrue();
+    }
+
+    @Test
     void shouldRefuseALockThatIsTakenOrHasNoTransaction() {
         assertThatThrownBy(() -> shared.lockForTransaction("taken", LONG)).hasMessageContaining("@Transactional");
         shared.runWithLock("taken", Duration.ZERO, token -> assertThatThrownBy(
