@@ -9,12 +9,14 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.handover.Tier;
 import dev.handover.disposable.Fleet.Instance;
 import dev.handover.disposable.Fleet.Kind;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** An instance that has never reached the live members of an election gives way to later ones, on each store (D14). */
@@ -120,6 +122,32 @@ class StrandedInstanceTest {
         fleet.leaderWithin(1).stop();
 
         fleet.leaderWithin(3);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldNotHoldBackAStrandedInstanceAfterThePartitionHasHealed(Kind kind) {
+        begin(kind, 1);
+        List<Runnable> repairs =
+                List.of(fleet.network.cutOneWay("pod-0", "pod-1"), fleet.network.cutOneWay("pod-1", "pod-0"));
+        Instance late = fleet.start();
+        fleet.pass(30);
+        repairs.forEach(Runnable::run);
+        fleet.awaitInSync(late);
+        staging.forEach(Instance::stop);
+
+        assertThat(fleet.leaderWithin(3)).isSameAs(late);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20, 60, 200, 1000, 3500})
+    void shouldNotHoldBackAnInstanceThatStartsDuringAStop(int millis) {
+        begin(Kind.DATABASE, 2);
+        staging.forEach(old -> old.begin(old.node::close));
+        fleet.pass(Duration.ofMillis(millis));
+        Instance next = fleet.start();
+
+        fleet.await(Duration.ofSeconds(5), "the next instance leads", () -> next.working != null);
     }
 
     @Test

@@ -55,7 +55,7 @@ class UnsuitablePlatformTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"K_SERVICE", "DYNO"})
+    @ValueSource(strings = {"K_SERVICE", "CLOUD_RUN_WORKER_POOL", "DYNO"})
     void shouldServeOnOneInstanceAtATimeIfTheyCannotReachEachOther(String variable) {
         pods.settings = builder -> pods.simulator.currentProcess().setVariable(variable, "shop");
         Pod first = pods.start(1).get(0);

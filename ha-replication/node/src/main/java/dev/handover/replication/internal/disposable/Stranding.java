@@ -28,7 +28,7 @@ final class Stranding {
     private static final int MAX_HOLDS = 10;
 
     /** Set by Cloud Run and Heroku, where no instance reaches its predecessor, and must continue at once. */
-    private static final List<String> ISOLATING_PLATFORMS = List.of("K_SERVICE", "DYNO");
+    private static final List<String> ISOLATING_PLATFORMS = List.of("K_SERVICE", "CLOUD_RUN_WORKER_POOL", "DYNO");
 
     private final Replica replica;
     private final UnreachedNodes unreached;
