@@ -2,6 +2,8 @@ package dev.handover.archive;
 
 import dev.handover.Configuration;
 import dev.handover.GroupId;
+import dev.handover.archive.internal.database.DatabaseArchiveStore;
+import dev.handover.archive.internal.database.WriteThroughRows;
 import dev.handover.archive.internal.format.ArchiveHistory;
 import dev.handover.archive.internal.format.ArchiveHistory.Stored;
 import dev.handover.archive.internal.format.ArchiveName;
@@ -81,12 +83,14 @@ public record RestoreHistory(
     /** Lists the groups in an archive. */
     public static List<GroupId> groups(ArchiveStore archive) throws IOException {
         ArchiveStore store = TimeLimitedStore.of(archive);
-        List<GroupId> groups = new ArrayList<>();
+        // L8: the rows are read first, because they are deleted when objects have their entries
+        Set<GroupId> groups = new TreeSet<>(
+                archive instanceof DatabaseArchiveStore table ? WriteThroughRows.groups(table) : List.of());
         String after = "";
         while (true) {
             List<ArchiveStore.Item> items = store.list("", after).items();
             if (items.isEmpty()) {
-                return groups;
+                return new ArrayList<>(groups);
             }
             for (ArchiveStore.Item item : items) {
                 if (item.name().compareTo(after) <= 0) {

@@ -7,20 +7,32 @@ import static dev.handover.disposable.TableRows.MARKS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.Configuration;
+import dev.handover.GroupId;
+import dev.handover.NodeId;
+import dev.handover.ReplicaId;
 import dev.handover.archive.ArchiveKeys;
 import dev.handover.archive.ArchiveSettings;
 import dev.handover.archive.ArchiveStore;
 import dev.handover.archive.RestoreHistory;
 import dev.handover.archive.RestorePlan;
 import dev.handover.archive.RestoreRefusedException;
+import dev.handover.archive.internal.database.WriteThroughRows;
 import dev.handover.archive.internal.reader.ArchiveVerification;
 import dev.handover.archive.internal.reader.ArchivedState;
 import dev.handover.archive.internal.restore.WantedState;
 import dev.handover.disposable.Pods.Pod;
+import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.StateMachine;
 import dev.handover.replication.database.DatabaseStore;
 import dev.handover.replication.database.internal.Row;
+import dev.handover.replication.internal.writethrough.Inheritance;
+import dev.handover.replication.internal.writethrough.Inheritance.Position;
+import dev.handover.replication.protocol.internal.Effect;
 import dev.handover.replication.protocol.internal.LogEntry;
+import dev.handover.replication.protocol.internal.WriteThroughIds;
 import dev.handover.replication.storage.internal.SnapshotInfo;
+import dev.handover.shared.SharedState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -28,6 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -87,6 +100,10 @@ class RowsAreTheLogTest {
 
     /** Returns the index of the last entry that a restore of the newest state gets. */
     private long restored() throws IOException, RestoreRefusedException {
+        return restored(() -> {});
+    }
+
+    private long restored(Runnable afterPlan) throws IOException, RestoreRefusedException {
         List<LogEntry> entries = new ArrayList<>();
         try (ArchiveStore store = table.open();
                 DatabaseStore configurations =
@@ -103,6 +120,7 @@ class RowsAreTheLogTest {
                     entries.addAll(more);
                 }
             };
+            afterPlan.run();
             ArchivedState.copy(plan, target, progress -> {});
         }
         return entries.size();
@@ -126,6 +144,77 @@ class RowsAreTheLogTest {
                     .singleElement()
                     .matches(states -> states.to() >= lastIndex);
         }
+    }
+
+    @Test
+    void shouldListAGroupThatHasOnlyRows() throws Exception {
+        GroupId fresh = GroupId.of("fresh");
+        pods.database.refuseObjects(true);
+        first.call(() -> {
+            StateMachine machine = SharedState.stateMachine();
+            ReplicatedLog log = first.node.join(fresh, machine);
+            log.awaitReady(Duration.ofMinutes(1)).join();
+            return SharedState.of(log, machine).counter("c").add(1);
+        });
+        first.process.kill();
+        assertThat(table.names("fresh/.*")).isEmpty();
+
+        try (ArchiveStore store = table.open()) {
+            assertThat(RestoreHistory.groups(store)).containsExactly(fresh, STATE);
+            assertThat(RestoreHistory.list(store, fresh).get(0).states()).hasSize(1);
+        }
+    }
+
+    /** The first leader that wrote through had entries that were never committed. Its successor did not have them. */
+    @Test
+    void shouldNotTakeForDamageWhatWasNeverWrittenThrough() throws Exception {
+        ReplicaId self = new ReplicaId(NodeId.of("a"), WriteThroughIds.logId(new UUID(1, 1), false));
+        UUID lineage = new UUID(2, 2);
+        Configuration marked = new Configuration(lineage, 7, self, List.of(self), 1, 2, lineage, "", 0, List.of(), 0);
+        UUID nonce = WriteThroughIds.nonceAfter(marked, 8, lineage);
+        Configuration stored = new Configuration(lineage, 8, self, List.of(self), 1, 2, nonce, "", 0, List.of(), 0);
+        Effect.WriteThrough barrier = new Effect.WriteThrough(8, 6, List.of(LogEntry.barrier(11, 8, 1, new byte[1])));
+        try (ArchiveStore store = table.open()) {
+            WriteThroughRows rows = new WriteThroughRows(ArchiveSettings.of(store), GroupId.of("other"));
+            rows.mark(marked, new WriteThroughRows.Mark(true, 20, 6)).get();
+            rows.entries(stored, barrier).get();
+            pods.pass(1);
+            Inheritance inherited = Inheritance.read(rows, stored, null);
+
+            assertThat(inherited.giveTo(new HeirWithAGap(new Position(5, 6)))).isFalse();
+            assertThat(inherited.damage()).isEmpty();
+        }
+    }
+
+    /** A replica whose log no batch continues. */
+    private record HeirWithAGap(Position committed) implements Inheritance.Heir {
+        @Override
+        public Position end() {
+            return committed;
+        }
+
+        @Override
+        public void append(List<LogEntry> entries) {
+            throw new AssertionError("no entry is known to be committed");
+        }
+
+        @Override
+        public void inherit(Effect.WriteThrough batch) {
+            assertThat(batch.entries().get(0).index()).isGreaterThan(committed.index() + 1);
+        }
+    }
+
+    @Test
+    void shouldRestoreRowsThatAreCompactedAfterThePlan() throws Exception {
+        pods.database.refuseObjects(true);
+        draw(5);
+
+        assertThat(restored(() -> {
+                    pods.database.refuseObjects(false);
+                    pods.await(Duration.ofMinutes(1), "the rows are gone", () -> table.names(BATCHES)
+                            .isEmpty());
+                }))
+                .isEqualTo(lastIndex);
     }
 
     @ParameterizedTest

@@ -46,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WriteThroughRows {
     private static final HexFormat HEX = HexFormat.of();
+    private static final String ROOT = DatabaseArchiveStore.HIDDEN + "w/";
     private static final int DIGITS = 16;
     private static final byte FORMAT = 1;
     private static final int MARK_BYTES = 38;
@@ -75,7 +76,7 @@ public final class WriteThroughRows {
         connection = store.connection();
         keys = archive.keys().internals();
         this.group = group;
-        prefix = DatabaseArchiveStore.HIDDEN + "w/" + group + "/";
+        prefix = ROOT + group + "/";
     }
 
     // ---- the leader
@@ -213,13 +214,24 @@ public final class WriteThroughRows {
 
     /** Returns the names of the leaders' marks from one epoch on, and before another. */
     private List<String> leaderNames(long fromEpoch, long beforeEpoch) throws IOException {
-        return list(prefix + HEX.toHexDigits(fromEpoch), prefix + HEX.toHexDigits(beforeEpoch)).stream()
+        return list(connection, prefix + HEX.toHexDigits(fromEpoch), prefix + HEX.toHexDigits(beforeEpoch)).stream()
                 .map(Item::name)
                 .filter(name -> name.startsWith(".m.", prefix.length() + DIGITS))
                 .toList();
     }
 
-    private List<Item> list(String first, String before) throws IOException {
+    /** Returns the groups that have a batch. A new one may have nothing else yet. Blocks. */
+    public static List<GroupId> groups(DatabaseArchiveStore store) throws IOException {
+        return list(store.connection(), ROOT, ROOT + DatabaseArchiveStore.HIDDEN).stream()
+                .map(item -> item.name().split("/", -1))
+                .filter(folders ->
+                        folders.length == 3 && FIRST_PART.matcher(folders[2]).matches())
+                .map(folders -> GroupId.of(folders[1]))
+                .distinct()
+                .toList();
+    }
+
+    private static List<Item> list(ArchiveConnection connection, String first, String before) throws IOException {
         List<Item> all = new ArrayList<>();
         List<Item> page;
         do {
@@ -248,7 +260,7 @@ public final class WriteThroughRows {
 
     /** Reads about one part's size with each statement, which a slow database answers in time. */
     private void read(String from, String before, Reader reader) throws IOException {
-        List<Item> items = list(from, before);
+        List<Item> items = list(connection, from, before);
         ByteArrayOutputStream object = new ByteArrayOutputStream();
         Part first = null;
         for (int next = 0; next < items.size(); ) {

@@ -76,8 +76,7 @@ public final class Inheritance {
         }
         last = marked == null || noted.reaches(marked) ? noted : marked;
         for (Piece batch : batches) {
-            Position end = new Position(batch.last(), batch.epochAt(batch.last()));
-            last = end.reaches(last) ? end : last;
+            last = last.reaches(endOf(batch)) ? last : endOf(batch);
         }
     }
 
@@ -158,8 +157,12 @@ public final class Inheritance {
         if (mark == null || reached.reaches(mark)) {
             return false;
         }
-        long next = mark.index + 1;
-        return mark.reaches(last) || batches.stream().anyMatch(batch -> batch.first() <= next && next <= batch.last());
+        return mark.reaches(last) // a later leader may have replaced the marked entry, so its batches can end earlier
+                || batches.stream().anyMatch(batch -> batch.first() <= mark.index + 1 && !mark.reaches(endOf(batch)));
+    }
+
+    private static Position endOf(Piece batch) {
+        return new Position(batch.last(), batch.epochAt(batch.last()));
     }
 
     /** Uncommitted entries stay in memory, so the replica applies those that the note covers. Returns the last one. */
