@@ -23,8 +23,15 @@ final class AdapterAccess implements SharedAccess {
     private final SharedMachine machine;
     private final Updates updates;
     private final EarlySessions early;
+    private final List<Runnable> afterClear;
 
-    AdapterAccess(SharedClient calls, SharedMachine machine, Updates updates, EarlySessions early) {
+    AdapterAccess(
+            SharedClient calls,
+            SharedMachine machine,
+            Updates updates,
+            EarlySessions early,
+            List<Runnable> afterClear) {
+        this.afterClear = afterClear;
         this.early = early;
         this.calls = calls;
         this.machine = machine;
@@ -34,6 +41,12 @@ final class AdapterAccess implements SharedAccess {
     @Override
     public ReplicatedLog log() {
         return calls.log();
+    }
+
+    @Override
+    public Registration afterClear(Runnable task) {
+        afterClear.add(task);
+        return () -> afterClear.remove(task);
     }
 
     @Override

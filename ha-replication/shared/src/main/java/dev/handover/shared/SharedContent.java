@@ -6,6 +6,7 @@ import dev.handover.shared.LockTable.Process;
 import dev.handover.shared.internal.inspection.Inspectable;
 import dev.handover.shared.internal.inspection.Item;
 import dev.handover.shared.internal.inspection.Question;
+import dev.handover.shared.internal.locks.JobLocks;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +83,13 @@ record SharedContent(
     Entry living(String name, String key, long millis) {
         Entry entry = map(name).get(key);
         return entry == null || entry.dueMillis <= millis ? null : entry;
+    }
+
+    /** Returns whether this map is the lock of a job that runs. */
+    boolean isHeldByJob(String name) {
+        boolean[] isHeld = {false};
+        map(name).forEach((key, entry) -> isHeld[0] |= JobLocks.isHeldBy(name, key));
+        return isHeld[0];
     }
 
     long bytesOf(String map) {

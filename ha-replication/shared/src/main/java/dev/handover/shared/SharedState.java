@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -61,6 +62,7 @@ public final class SharedState {
     private final CopyConfirmations confirmations;
     private final Updates updates;
     private final EarlySessions earlySessions;
+    private final List<Runnable> afterClear = new CopyOnWriteArrayList<>();
 
     private SharedState(ReplicatedLog log, SharedMachine machine, HeapBudget budget) {
         this.machine = machine;
@@ -414,9 +416,9 @@ public final class SharedState {
         SharedLock lock =
                 transactions == null ? null : transactions.hold(List.of(this, name), () -> lock(name, timeout));
         if (lock == null) {
-            throw new IllegalStateException(
-                    "lock '" + name + "' cannot be held for a transaction, because this thread"
-                            + " has none. Call it in a @Transactional method, with Handover's Spring Boot starter, or use withLock");
+            throw new IllegalStateException("lock '" + name + "' cannot be held for a transaction, because this thread"
+                    + " has none. Call it in a @Transactional method, with Handover's Spring Boot starter,"
+                    + " or use withLock");
         }
         return lock.token();
     }
@@ -462,10 +464,13 @@ public final class SharedState {
      */
     public void clear() {
         SharedContent all = calls.read(machine::content, SharedClient.UNLIMITED);
-        all.maps()
-                .forEach((map, entries) ->
-                        calls.submit(new Request.Atomic(new Batch(List.of(), List.of(new Batch.Clear(map))))));
+        all.maps().forEach((map, entries) -> {
+            if (!all.isHeldByJob(map)) {
+                calls.submit(new Request.Atomic(new Batch(List.of(), List.of(new Batch.Clear(map)))));
+            }
+        });
         all.counters().forEach((counter, value) -> calls.submit(new Request.Reset(counter, 0)));
+        afterClear.forEach(Runnable::run);
     }
 
     /**
@@ -521,7 +526,7 @@ public final class SharedState {
      * @hidden
      */
     public SharedAccess internals() {
-        return new AdapterAccess(calls, machine, updates, earlySessions);
+        return new AdapterAccess(calls, machine, updates, earlySessions, afterClear);
     }
 
     /**

@@ -44,13 +44,17 @@ class JobLocksTest {
 
     @BeforeEach
     void start() {
+        startAt(3);
+    }
+
+    private void startAt(int featureLevel) {
         AtomicInteger started = new AtomicInteger();
         cluster = SimulatedClusters.start(
                 3, () -> SharedState.stateMachine(new HeapBudget(environment, 1 << 20)), builder -> {
                     long aheadMillis = started.getAndIncrement() % 3 * 2 * HOUR.toMillis();
                     TestNodes.clock(builder, () -> environment.currentTimeMillis() + aheadMillis)
                             .commandTimeout(ofSeconds(2))
-                            .maxFeatureLevel(3);
+                            .maxFeatureLevel(featureLevel);
                 });
         cluster.transfer("node-1");
         cluster.nodes().forEach(node -> on(node).counter("wait for the start").get());
@@ -100,6 +104,20 @@ class JobLocksTest {
         assertThat(Thread.interrupted()).isTrue();
         assertThat(List.of(two, three, one)).allMatch(JobLocksTest::isFree);
         assertThat(on("node-1").status().totalMaps()).isZero();
+    }
+
+    @Test
+    void shouldStayWithItsRunWhenTheStateIsCleared() {
+        cluster.close();
+        startAt(4); // for clearing a map
+        Run run = two.tryLock("job", HOUR, HOUR);
+
+        on("node-1").clear();
+        assertThat(isFree(three)).as("while the job runs").isFalse();
+
+        run.release();
+        on("node-1").clear();
+        assertThat(isFree(three)).as("for the next test").isTrue();
     }
 
     @Test

@@ -72,14 +72,20 @@ final class CacheUpkeep implements CacheAccess {
 
     @Override
     public synchronized void start(String beanName, boolean beginsEmpty) {
-        if (timer != null || shared.internals() == null) { // a mock has none
+        if (timer != null) {
             return;
         }
         records().belongTo(beanName);
         if (beginsEmpty) {
             forEachCache(cache -> cache.evictions().clearLater());
         }
-        timer = environment.timers().every(PAUSE_SECONDS, TimeUnit.SECONDS, this::tick);
+        Registration ticks = environment.timers().every(PAUSE_SECONDS, TimeUnit.SECONDS, this::tick);
+        // A value that is being stored in the background would otherwise appear in the next test.
+        Registration clears = shared.internals().afterClear(() -> caches.forEach(SharedCache::clear));
+        timer = () -> {
+            ticks.close();
+            clears.close();
+        };
     }
 
     private synchronized boolean hasStarted() {
@@ -111,7 +117,7 @@ final class CacheUpkeep implements CacheAccess {
     public void clearOnce(String reason, Duration delay) {
         environment.timers().after(delay.toNanos(), TimeUnit.NANOSECONDS, () -> {
             due.add(reason);
-            environment.timers().execute(this::clearIfDue);
+            clearIfDue();
         });
     }
 

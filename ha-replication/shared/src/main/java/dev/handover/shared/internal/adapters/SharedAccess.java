@@ -47,6 +47,9 @@ public interface SharedAccess {
     /** Removes all entries of the cache with this name, and leaves its size as it is. */
     void awaitClearing(String cache);
 
+    /** Lets {@code SharedState.clear} run the task at its end, on the caller's thread. */
+    Registration afterClear(Runnable task);
+
     /** Returns the number of entries of the cache with this name. */
     int sizeOfCache(String name);
 

@@ -42,6 +42,8 @@ class DevelopPageTest {
             import org.springframework.boot.autoconfigure.SpringBootApplication;
             import org.springframework.boot.test.context.SpringBootTest;
             import org.springframework.cache.annotation.EnableCaching;
+            import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+            import org.springframework.context.annotation.Import;
             import org.springframework.test.context.bean.override.mockito.*;
 
             @SpringBootApplication
@@ -59,7 +61,9 @@ class DevelopPageTest {
             @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.NONE)
             class WithCaches extends Mocking {}
 
-            @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.NONE, properties = "handover.cache.enabled=false")
+            @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.NONE,
+                    properties = "handover.cache.enabled=false")
+            @Import(ConcurrentMapCacheManager.class)
             class WithNeither extends Mocking {}
 
             """;
@@ -110,7 +114,7 @@ class DevelopPageTest {
         SharedState shared = beans.getBean(SharedState.class);
         SharedSessionRepository sessions = beans.getBean(SharedSessionRepository.class);
         Cache cache = beans.getBean(CacheManager.class).getCache("prices");
-        for (int round = 0; round < 2; round++) {
+        for (int round = 0; round < 20; round++) {
             shared.map("prices").put("tea", "3.20");
             assertThat(shared.counter("orders").add(7)).isEqualTo(7);
             assertThat(cache.get("tea", () -> "3.20")).isEqualTo("3.20");
