@@ -476,7 +476,7 @@ final class SharedCache implements TypedCache {
         if (transaction != null) {
             loads.remove(id);
             transaction.put(id, bytes);
-        } else if (asynchronous && (EventLoops.isCurrent() || writes.read(id) == null && !loads.containsKey(id))) {
+        } else if (asynchronous && writes.read(id) == null && !loads.containsKey(id)) {
             Load own = new Load(evictions.see(id), null, true);
             own.value.complete(value);
             loads.put(id, own);

@@ -12,7 +12,9 @@ import dev.handover.spring.internal.serialization.FilteredSerialization;
 import dev.handover.testkit.InMemoryCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -38,6 +40,7 @@ import reactor.core.scheduler.Schedulers;
 class AsynchronousMethodsTest {
     private static final ThreadLocal<String> TENANT = ThreadLocal.withInitial(() -> "no tenant");
     private static final AtomicInteger QUERIES = new AtomicInteger();
+    private static final Set<Integer> FAILED = ConcurrentHashMap.newKeySet();
     private static final AtomicInteger KEYS = new AtomicInteger();
 
     @EnableCaching
@@ -60,6 +63,17 @@ class AsynchronousMethodsTest {
         @Cacheable(cacheNames = "prices", sync = true)
         public Mono<String> monoOnce(int key) {
             return mono(key);
+        }
+
+        @Cacheable("prices")
+        public Mono<String> failingOnce(int key) {
+            String tenant = TENANT.get();
+            return Mono.fromCallable(() -> {
+                if (FAILED.add(key)) {
+                    throw new IllegalStateException("the first query fails");
+                }
+                return tenant;
+            });
         }
 
         @CacheEvict("prices")
@@ -181,6 +195,27 @@ class AsynchronousMethodsTest {
                 heal();
             }
         }
+    }
+
+    @Test
+    void shouldRetryWithTheCallersContextAfterALateMiss() {
+        int key = cachedKey();
+        cluster.isolate("node-2");
+
+        Flux<Object> retried = asTenant(() -> prices.failingOnce(key).retry(1));
+
+        assertThat(retried.subscribeOn(loop).blockLast()).isEqualTo("acme");
+    }
+
+    @Test
+    void shouldNotAcknowledgeAReplacementOnAnEventLoopBeforeItIsStored() {
+        int key = cachedKey();
+        CompletableFuture<?> unused = own.retrieve(-1);
+        cluster.isolate("node-2");
+
+        Mono<?> put = Mono.fromRunnable(() -> own.put(key, "newer")).subscribeOn(loop);
+
+        assertThatThrownBy(put::block).isInstanceOf(HandoverException.class);
     }
 
     @Test

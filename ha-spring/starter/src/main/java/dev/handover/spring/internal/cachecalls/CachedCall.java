@@ -6,10 +6,12 @@ import java.util.Collection;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.cache.interceptor.CacheEvictOperation;
@@ -17,6 +19,8 @@ import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CacheOperationSource;
 import org.springframework.cache.interceptor.CacheableOperation;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
@@ -33,7 +37,7 @@ public final class CachedCall implements MethodInvocation {
     private final MethodInvocation invocation;
     private final CacheInterceptor caching;
     private volatile boolean isInvoked;
-    /** Of an invocation for which Spring has not asked yet. */
+    /** The outcome of an invocation before Spring has asked for it. */
     private volatile @Nullable Outcome early;
     /** Null if no change of a cache has to leave an event loop. */
     private @Nullable ChangingResult changes;
@@ -59,11 +63,24 @@ public final class CachedCall implements MethodInvocation {
         CachedCall outer = CURRENT.get();
         CURRENT.set(this);
         try {
-            Object result = caching.invoke(this);
+            Object result = repeatable(caching.invoke(this));
             return changes == null || result == null ? result : changes.forCaller(result);
         } finally {
             CURRENT.set(outer);
         }
+    }
+
+    /** After a late miss, Spring's publisher fails at its second subscription. So a retry gets the method's own. */
+    private @Nullable Object repeatable(@Nullable Object ofSpring) {
+        Outcome outcome = early;
+        if (outcome == null
+                || !(outcome.result instanceof Publisher<?> own)
+                || !(ofSpring instanceof Publisher<?> first)) {
+            return ofSpring;
+        }
+        AtomicBoolean isUsed = new AtomicBoolean();
+        Flux<?> either = Flux.defer(() -> Flux.<Object>from(isUsed.getAndSet(true) ? own : first));
+        return ofSpring instanceof Mono ? either.singleOrEmpty() : ofSpring instanceof Flux ? either : ofSpring;
     }
 
     /**
@@ -104,11 +121,7 @@ public final class CachedCall implements MethodInvocation {
 
     @Override
     public @Nullable Object proceed() throws Throwable {
-        Outcome outcome = early;
-        early = null;
-        if (outcome == null) {
-            outcome = invoke();
-        }
+        Outcome outcome = early == null ? invoke() : early;
         if (outcome.failure != null) {
             throw outcome.failure;
         }
