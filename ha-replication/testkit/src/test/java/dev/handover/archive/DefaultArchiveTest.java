@@ -92,7 +92,7 @@ class DefaultArchiveTest {
     }
 
     @Test
-    void shouldSendNoStatementForAnIdleGroup() throws IOException {
+    void shouldOnlyCheckTheTableOfAnIdleGroup() throws IOException {
         start(4);
         writeFor(3);
         simulator.sleep(Duration.ofSeconds(10));
@@ -100,7 +100,9 @@ class DefaultArchiveTest {
 
         simulator.sleep(Duration.ofMinutes(3));
 
-        assertThat(database.statements(ArchiveTable.NAME)).isEqualTo(before);
+        assertThat(database.statements(ArchiveTable.NAME) - before)
+                .as("three statements in ten seconds")
+                .isLessThanOrEqualTo(3 * 18);
         assertComplete();
     }
 

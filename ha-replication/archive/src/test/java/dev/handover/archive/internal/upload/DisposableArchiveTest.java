@@ -164,19 +164,22 @@ class DisposableArchiveTest {
     }
 
     @Test
-    void shouldRunTheMaintenanceOfABusyGroupOnly() {
+    void shouldCompactABusyGroupAtOnceAndCheckAnIdleOneLater() {
         FakeSource source = source("a", 10);
         GroupArchiver archiver = archiver(source);
         archiver.maintenance().run();
-        long later = Environment.SYSTEM.nanoTime() + TimeUnit.HOURS.toNanos(12);
-        assertThat(archiver.maintenance().isDue(later, 1)).isFalse();
+        long soon = Environment.SYSTEM.nanoTime() + TimeUnit.SECONDS.toNanos(5);
+        assertThat(archiver.maintenance().isDue(soon, 1)).isFalse();
+        assertThat(archiver.maintenance().isDue(soon + TimeUnit.SECONDS.toNanos(6), 1))
+                .as("the check for damage")
+                .isTrue();
 
         for (int i = 0; i < 64; i++) {
             source.commit(1);
             archiver.step();
         }
 
-        assertThat(archiver.maintenance().isDue(later, 1)).isTrue();
+        assertThat(archiver.maintenance().isDue(soon, 1)).isTrue();
     }
 
     @Test
