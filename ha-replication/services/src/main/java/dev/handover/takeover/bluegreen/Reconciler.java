@@ -69,7 +69,10 @@ record Reconciler(String service, String colour, String version, @Nullable Boole
     String obstacle(Versions versions, Evidence evidence) {
         for (String one : evidence.versionsOf(colour)) { // all of them would become live
             if (!admits(versions, one)) {
-                return one + (versions.isRejected(colour, one) ? " was rejected" : " was never live, or was rejected");
+                return one
+                        + (versions.isRejected(colour, one) || versions.served().contains(one)
+                                ? " was rejected"
+                                : " was never live");
             }
         }
         return Boolean.FALSE.equals(takesOver) && !versions.wanted().includes(colour, version)

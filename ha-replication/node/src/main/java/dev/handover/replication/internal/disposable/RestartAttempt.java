@@ -213,7 +213,8 @@ final class RestartAttempt implements Restarter {
     private IOException damaged(Inheritance rows) {
         return new IOException(
                 "the archive " + table.store().location() + " has lost acknowledged writes: " + rows.damage()
-                        + ". Restore the database, or stop the instances and run 'ha-admin recover' with --archive. To give up"
+                        + ". Restore the database, or stop the instances and run 'ha-admin recover' with"
+                        + " --archive. To give up"
                         + " those writes, stop them and run 'ha-admin archive restore --store database --group "
                         + replica.group() + " --at " + rows.unbrokenTo() + " " + store.adminOptions() + "'");
     }
