@@ -11,6 +11,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLIntegrityConstraintViolationException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.Savepoint;
 import java.sql.Statement;
@@ -83,7 +84,12 @@ final class FenceTable {
         }
         admit(connection, epoch);
         if (present == null) {
-            claim.insert(connection, dialect.insert(), id);
+            try {
+                claim.insert(connection, dialect.insert(), id);
+            } catch (SQLIntegrityConstraintViolationException e) { // H2's snapshot can be older than the lock
+                throw new SQLTransactionRollbackException(
+                        "'" + resource + "' was claimed at the same moment; try again", "40001", e);
+            }
         } else if (present == 0) {
             claim.update(connection, dialect, id, 0);
         }
