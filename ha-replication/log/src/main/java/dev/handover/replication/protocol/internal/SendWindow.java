@@ -20,8 +20,12 @@ public final class SendWindow {
     /** A limit that was not reached for this time says nothing about the present speed. */
     private static final long STALE_NANOS = 1_000_000_000;
 
+    /** Senders that share a link would otherwise take each other's queues for its round trip, again and again. */
+    private static final long MAX_RAISED_NANOS = 2 * DELAY_NANOS;
+
     private long limit = MIN_LIMIT;
     private long used;
+    private boolean wasFull;
     private long fullNanos;
     private long quickestNanos = Long.MAX_VALUE;
 
@@ -38,6 +42,7 @@ public final class SendWindow {
         if (used + cost(bytes) + Math.min(bytes, RESERVE) <= limit) {
             return true;
         }
+        wasFull = true;
         fullNanos = now;
         return false;
     }
@@ -50,8 +55,11 @@ public final class SendWindow {
         abandoned(bytes);
         quickestNanos = Math.min(quickestNanos, Math.max(0, now - sentNanos));
         if (now - sentNanos - quickestNanos > DELAY_NANOS) {
+            if (limit == MIN_LIMIT) { // sending less is impossible, so the disk or the database has become slower
+                quickestNanos = Math.max(quickestNanos, Math.min(now - sentNanos, MAX_RAISED_NANOS));
+            }
             limit = Math.max(MIN_LIMIT, limit - cost(bytes) / 2);
-        } else if (fullNanos - sentNanos >= 0) {
+        } else if (wasFull && fullNanos - sentNanos >= 0) {
             limit += cost(bytes);
         }
     }
