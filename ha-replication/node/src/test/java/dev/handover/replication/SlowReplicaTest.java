@@ -264,12 +264,14 @@ class SlowReplicaTest {
     @Tag(Tier.SYSTEM) // needs a second of processor time
     void shouldGoSlowlyEnoughForTheOnlyOtherCopyToComeBack() throws Exception {
         int size = 18_000; // so that a message of a mebibyte passes in a fraction of the time-out
-        cluster.settings = builder -> builder.transferWhenSlow(false);
+        cluster.settings = builder -> builder.transferWhenSlow(false).failureTimeout(FAILURE_TIMEOUT);
         Running a = cluster.startInSync("a", "b").get(0);
         cluster.logs.slowForce(GROUP, A, BUSY);
         try (Writers writers = new Writers(a, 64, size)) {
             Registration disk = cluster.logs.holdForce(GROUP, B);
             Await.until("b is removed", () -> !isMember(a, B));
+            long removedAt = writers.answered.get();
+            Await.until("b is far behind", () -> writers.answered.get() > removedAt + 500);
             long bytes = LogEntry.barrier(1, 1, 1, new byte[size]).size();
             long perSecond = 64 * 1000 / (3 * BUSY.toMillis()); // alone: a sync of others, its own, and its record's
             cluster.network.slow(A, B, perSecond * bytes * 2 / 5); // half of it may still be near enough (R8)
