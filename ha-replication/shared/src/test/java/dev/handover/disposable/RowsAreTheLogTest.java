@@ -41,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -176,9 +177,10 @@ class RowsAreTheLogTest {
         Effect.WriteThrough barrier = new Effect.WriteThrough(8, 6, List.of(LogEntry.barrier(11, 8, 1, new byte[1])));
         try (ArchiveStore store = table.open()) {
             WriteThroughRows rows = new WriteThroughRows(ArchiveSettings.of(store), GroupId.of("other"));
-            rows.mark(marked, new WriteThroughRows.Mark(true, 20, 6)).get();
-            rows.entries(stored, barrier).get();
+            var mark = rows.mark(marked, new WriteThroughRows.Mark(true, 20, 6)).get();
+            var batch = rows.entries(stored, barrier).get();
             pods.pass(1);
+            assertThat(List.of(mark, batch)).allMatch(CompletableFuture::isDone);
             Inheritance inherited = Inheritance.read(rows, stored, null);
 
             assertThat(inherited.giveTo(new HeirWithAGap(new Position(5, 6)))).isFalse();
