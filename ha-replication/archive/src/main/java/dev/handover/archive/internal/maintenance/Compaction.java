@@ -37,6 +37,9 @@ final class Compaction {
     /** The content of some objects is read in one of this many checks. */
     private static final int CHECKS_PER_READ = 3;
 
+    /** After this much log, a check reads nothing: it would delay uploads, and they soon replace the objects anyway. */
+    private static final long BUSY_BYTES = 512 << 10;
+
     private final MaintenanceScheduler scheduler;
     private final ArchiveSource source;
     private final ArchiveStore store;
@@ -77,7 +80,7 @@ final class Compaction {
     void check(UUID lineage, Configuration configuration) throws IOException {
         long end = scheduler.archivedTo();
         ArchiveHistory history = ArchiveHistory.list(store, source.group(), lineage);
-        if (checks++ % CHECKS_PER_READ == 0) {
+        if (scheduler.takeBytesSinceCheck() < BUSY_BYTES && ++checks % CHECKS_PER_READ == 0) {
             scrubber.read(history.all(), Set.of());
         }
         boolean isSound = Completion.restorableTo(history) >= end

@@ -118,6 +118,7 @@ public final class MaintenanceScheduler {
 
     private long ranNanos;
     private long storedBytes;
+    private long bytesSinceCheck;
     private int storedObjects;
     /** The newest manifest by another node that was read. Used only by the running thread. */
     private @Nullable ArchiveName seen;
@@ -230,9 +231,17 @@ public final class MaintenanceScheduler {
         }
         archivedTo = log.name().last();
         storedBytes += log.bytes();
+        bytesSinceCheck += log.bytes();
         storedObjects++;
         upload.logStored(log.bytes());
         request(ranNanos + intervalNanos());
+    }
+
+    /** Returns the size of the log objects that were stored since the last call. */
+    synchronized long takeBytesSinceCheck() {
+        long bytes = bytesSinceCheck;
+        bytesSinceCheck = 0;
+        return bytes;
     }
 
     /** Returns whether the log grows too fast for the snapshot that is being uploaded to replace it. */
