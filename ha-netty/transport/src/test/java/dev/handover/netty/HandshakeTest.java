@@ -115,7 +115,7 @@ class HandshakeTest {
         try (Node a = Node.start("a", true);
                 Stranger later = new Stranger(a.address())) {
             later.hello("s", "a", "test", UUID.randomUUID(), Wire.MAGIC, 4, 5);
-            assertThat(later.read().text()).contains("s speaks protocol versions 4 to 5, a speaks 2 to 3");
+            assertThat(later.read().text()).contains("s speaks protocol versions 4 to 5, a speaks 3 to 3");
             assertThat(later.isClosed()).isTrue();
             a.await("rejected", S);
         }

@@ -61,7 +61,7 @@ class ScarceDescriptorsTest {
             child.awaitExit();
             said = child.lines().stream()
                     .takeWhile(line -> !line.equals("given back"))
-                    .filter(line -> !line.contains("the transport of a ")) // its idle connection may come too late
+                    .filter(line -> !line.matches(".*the transport of [ab] .*")) // they lack descriptors, too
                     .toList();
         } finally {
             for (Socket socket : dialled) {
