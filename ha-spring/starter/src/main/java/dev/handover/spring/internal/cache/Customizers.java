@@ -1,6 +1,7 @@
 package dev.handover.spring.internal.cache;
 
 import dev.handover.spring.cache.SharedCacheManager;
+import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.stream.Stream;
@@ -47,6 +48,15 @@ final class Customizers {
     private static <T> void apply(Class<T> type, ListableBeanFactory beans, SharedCacheManager manager) {
         Method customize = ClassUtils.getMethod(type, "customize", CacheManager.class);
         LambdaSafe.callbacks(type, beans.getBeanProvider(type).orderedStream().toList(), manager)
-                .invoke(customizer -> ReflectionUtils.invokeMethod(customize, customizer, manager));
+                .invoke(customizer -> call(customize, customizer, manager));
+    }
+
+    /** From Java 18 on, reflection can hide the ClassCastException by which a lambda refuses another manager. */
+    private static void call(Method customize, Object customizer, CacheManager manager) {
+        try {
+            MethodHandles.publicLookup().unreflect(customize).invoke(customizer, manager);
+        } catch (Throwable e) {
+            ReflectionUtils.rethrowRuntimeException(e);
+        }
     }
 }
