@@ -6,12 +6,10 @@ import java.util.Collection;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.reactivestreams.Publisher;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.cache.interceptor.CacheEvictOperation;
@@ -19,8 +17,6 @@ import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CacheOperationSource;
 import org.springframework.cache.interceptor.CacheableOperation;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
@@ -63,24 +59,13 @@ public final class CachedCall implements MethodInvocation {
         CachedCall outer = CURRENT.get();
         CURRENT.set(this);
         try {
-            Object result = repeatable(caching.invoke(this));
+            Object result = caching.invoke(this);
+            Outcome outcome = early;
+            result = outcome == null ? result : LateMiss.repeatable(result, outcome.result);
             return changes == null || result == null ? result : changes.forCaller(result);
         } finally {
             CURRENT.set(outer);
         }
-    }
-
-    /** After a late miss, Spring's publisher fails at its second subscription. So a retry gets the method's own. */
-    private @Nullable Object repeatable(@Nullable Object ofSpring) {
-        Outcome outcome = early;
-        if (outcome == null
-                || !(outcome.result instanceof Publisher<?> own)
-                || !(ofSpring instanceof Publisher<?> first)) {
-            return ofSpring;
-        }
-        AtomicBoolean isUsed = new AtomicBoolean();
-        Flux<?> either = Flux.defer(() -> Flux.<Object>from(isUsed.getAndSet(true) ? own : first));
-        return ofSpring instanceof Mono ? either.singleOrEmpty() : ofSpring instanceof Flux ? either : ofSpring;
     }
 
     /**
