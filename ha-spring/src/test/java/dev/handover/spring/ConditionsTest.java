@@ -21,6 +21,7 @@ import dev.handover.spring.internal.HandoverActuatorAutoConfiguration;
 import dev.handover.spring.internal.actuator.HandoverEndpoint;
 import dev.handover.spring.internal.actuator.PageEvents;
 import dev.handover.spring.internal.lifecycle.ReadinessGate;
+import dev.handover.spring.internal.lifecycle.TestContextMark;
 import dev.handover.spring.internal.methods.MethodProtection;
 import dev.handover.spring.internal.observation.NodeObservations;
 import dev.handover.spring.internal.properties.HandoverProperties;
@@ -127,6 +128,10 @@ class ConditionsTest {
 
     @Test
     void shouldSeeBothSidesOfEveryCondition() throws Exception {
+        plain().withBean(TestContextMark.BEAN, Object.class).run(context -> {
+            record(context);
+            assertThat(context).hasBean("handoverTestDataSources");
+        });
         full("a").withBean("orderBook", StateMachinesTest.OrderBook.class).run(context -> {
             record(context);
             assertThat(context)

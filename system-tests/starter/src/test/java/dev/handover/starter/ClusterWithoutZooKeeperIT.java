@@ -23,7 +23,7 @@ import org.springframework.util.ClassUtils;
 class ClusterWithoutZooKeeperIT {
     @Test
     void shouldSurviveItsLeader(@Autowired HandoverCluster cluster, @Autowired SharedState shared) throws IOException {
-        assertThat(ProjectFiles.page("guides/develop.md")).contains("`dev.handover:ha-spring-boot-starter-test`");
+        assertThat(ProjectFiles.page("guides/develop.md")).contains("`dev.handover:ha-spring-boot-starter-test:");
         assertThat(ClassUtils.isPresent("org.apache.zookeeper.ZooKeeper", null)).isFalse();
         SharedMap<String, String> prices = shared.map("prices");
         prices.put("tea", "3.20");
