@@ -28,6 +28,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,6 +119,27 @@ class PostgresStoreIT {
         @Override
         TestServer server() {
             return primary;
+        }
+
+        @Test
+        void shouldHaveLargeRowsCompressedWithLz4() throws Exception {
+            ArchiveTable table =
+                    JdbcArchiveTable.source(new JdbcSource(dataSource()), false).openArchive("shop");
+            try {
+                table.create();
+                table.store(List.of(new Part("a", 0, 0, 1, new byte[50_000])));
+                table.insert(new Part("b", 0, 0, 1, new byte[50_000]));
+            } finally {
+                table.close();
+            }
+
+            try (Connection connection = dataSource().getConnection();
+                    Statement statement = connection.createStatement();
+                    ResultSet rows = statement.executeQuery(
+                            "SELECT string_agg(pg_column_compression(content), ' ') FROM handover_archive")) {
+                assertThat(rows.next()).isTrue();
+                assertThat(rows.getString(1)).isEqualTo("lz4 lz4");
+            }
         }
 
         @Test

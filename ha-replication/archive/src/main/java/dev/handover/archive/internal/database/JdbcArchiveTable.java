@@ -40,6 +40,9 @@ public final class JdbcArchiveTable implements ArchiveTable {
     /** The statements by their numbers of rows. */
     private final Map<Integer, String> upserts = new HashMap<>();
 
+    /** Null before the first row is stored. */
+    private @Nullable String compression;
+
     private JdbcArchiveTable(JdbcConnection connection, String cluster, String table, boolean readsStandbys) {
         this.table = table;
         this.readsStandbys = readsStandbys;
@@ -99,12 +102,14 @@ public final class JdbcArchiveTable implements ArchiveTable {
 
     @Override
     public boolean insert(Part part) throws DatabaseException {
+        askForCompression();
         String sql = "INSERT" + into() + values(1) + (dialect == Dialect.POSTGRESQL ? " ON CONFLICT DO NOTHING" : "");
         return changesUnlessInConflict(sql, parametersOf(List.of(part)));
     }
 
     @Override
     public void store(Collection<Part> parts) throws DatabaseException {
+        askForCompression();
         int changed = change(upserts.computeIfAbsent(parts.size(), this::upsert), parametersOf(parts));
         // Only PostgreSQL can discard a row silently. The count of MySQL and MariaDB depends on the driver's options.
         if (dialect == Dialect.POSTGRESQL && changed < parts.size()) {
@@ -112,6 +117,14 @@ public final class JdbcArchiveTable implements ArchiveTable {
                     DatabaseException.Kind.REFUSED,
                     "the table " + table + " has stored " + changed + " of " + parts.size()
                             + " rows without an error; remove the trigger or rule that discards them");
+        }
+    }
+
+    private void askForCompression() throws DatabaseException {
+        try {
+            compression = compression == null ? connection.quickCompression() : compression;
+        } catch (SQLException e) {
+            throw SqlErrors.of(e, NAME, createTable(dialect, table));
         }
     }
 
@@ -133,7 +146,7 @@ public final class JdbcArchiveTable implements ArchiveTable {
         String row = "(?, ?, ?, ?, ?, " + dialect.nowMillis() + connection.showsWritable() + ", ?)";
         String values = "VALUES " + String.join(", ", Collections.nCopies(rows, row));
         return dialect == Dialect.POSTGRESQL
-                ? "SELECT * FROM (" + values + ") added WHERE " + dialect.writeSettings()
+                ? "SELECT * FROM (" + values + ") added WHERE " + dialect.writeSettings() + compression
                 : values;
     }
 

@@ -33,6 +33,8 @@ public final class JdbcConnection implements AutoCloseable {
     /** PostgreSQL's states for a table, or its row type, that another connection is creating. */
     private static final Set<String> CREATED_MEANWHILE = Set.of("23505", "42P07", "42710");
 
+    private static final String INVALID_VALUE = "22023";
+
     private static final String H2_REMOTE_SESSION = "SELECT SESSION_START FROM INFORMATION_SCHEMA.SESSIONS"
             + " WHERE SESSION_ID = SESSION_ID() AND SERVER IS NOT NULL";
 
@@ -323,6 +325,26 @@ public final class JdbcConnection implements AutoCloseable {
         }
         try (ResultSet keys = change.getGeneratedKeys()) {
             return keys.next() && keys.getLong(1) == 1;
+        }
+    }
+
+    /**
+     * Returns a further condition for {@link Dialect#writeSettings}, with which PostgreSQL compresses large values with
+     * LZ4. Its default method takes most of the time of such a commit. Empty if the server has no LZ4.
+     */
+    public String quickCompression() throws SQLException {
+        String use = "set_config('default_toast_compression', 'lz4', true)";
+        try {
+            return dialect == Dialect.POSTGRESQL
+                            && text("SELECT " + use + " WHERE current_setting('default_toast_compression', true) <> ''")
+                                    .equals("lz4")
+                    ? " AND " + use + " <> ''"
+                    : "";
+        } catch (SQLException e) {
+            if (INVALID_VALUE.equals(e.getSQLState())) {
+                return ""; // it was built without the library
+            }
+            throw e;
         }
     }
 
