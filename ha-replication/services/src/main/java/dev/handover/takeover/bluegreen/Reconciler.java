@@ -59,7 +59,7 @@ record Reconciler(String service, String colour, String version, @Nullable Boole
                 : giveBack(record, evidence, observed);
     }
 
-    /** Returns whether a version in this colour may get work that nobody has switched to it. */
+    /** Returns whether a version in this colour may get work without a switch. */
     boolean admits(Versions versions, String candidate) {
         return !versions.isRejected(colour, candidate)
                 && (Boolean.TRUE.equals(takesOver) || versions.isProven(colour, candidate));

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * <p>Only suspicions depend on this class. No lease does. Not thread-safe.
  */
 public final class FailureDetector {
-    /** On a narrow link, heartbeats wait for so long behind this many bytes that they are missed. */
+    /** On a narrow link, heartbeats that queue behind this many bytes arrive too late. */
     static final int LONG_MESSAGE_BYTES = 128 << 10;
 
     /** A narrow link carries at least 500 KB a second. */
