@@ -90,10 +90,14 @@ enum FenceDialect {
         return "UPDATE " + TABLE + " SET epoch = epoch WHERE " + resourceColumn + " = ?";
     }
 
-    /** Returns the statement with which an operator gives a resource to another owner, whose epochs begin again. */
+    /**
+     * Returns the statement with which an operator gives a resource to another owner, whose epochs begin again. It
+     * changes nothing if that owner has it already. MySQL reads the updated table only through a derived table.
+     */
     String transfer(String row, String ownerRow, long owner) {
         return "UPDATE " + TABLE + " SET epoch = CASE WHEN epoch < 0 THEN " + owner + " ELSE 0 END WHERE "
-                + resourceColumn + " IN (" + literal(row) + ", " + literal(ownerRow) + ")";
+                + resourceColumn + " IN (" + literal(row) + ", " + literal(ownerRow) + ") AND (SELECT id FROM (SELECT MIN(epoch) AS id FROM "
+                + TABLE + " WHERE " + resourceColumn + " = " + literal(ownerRow) + ") claim) <> " + owner;
     }
 
     private String literal(String text) {
