@@ -61,8 +61,8 @@ final class ServiceLife {
     /** Longer than a transfer's time-out of 2 s. */
     private static final Duration LONGEST_STALL = Duration.ofMillis(3500);
 
-    /** Together, they are more than a replica passes to its state machine at a time. */
-    private static final int BULKY_COMMANDS = 20;
+    /** The window opens step by step, until one batch is more than a replica passes to its state machine. */
+    private static final int BULKY_COMMANDS = 72;
 
     private static final int BULKY_BYTES = 1_000_000;
 
