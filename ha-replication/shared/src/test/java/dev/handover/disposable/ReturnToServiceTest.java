@@ -239,6 +239,76 @@ class ReturnToServiceTest {
         assertThat(leader.get("k")).isEqualTo("after the removal");
     }
 
+    private static boolean leads(Pod pod) {
+        return pod.status(STATE).role() == Role.LEADER;
+    }
+
+    /** Returns a standby that is cut off from the members, and has just seen a restore undo their last write. */
+    private Pod restoreBesideAStandby(List<Pod> members) {
+        Pod standby = pods.start(1).get(0);
+        members.get(0).put("k", "in the backup");
+        pods.pass(12);
+        assertThat(standby.status(STATE).role()).isEqualTo(Role.STANDBY);
+        SimulatedDatabase.Backup backup = pods.database.backup();
+        pods.pass(7);
+        standby.cutOff(members);
+        members.get(0).put("k", "after the backup");
+        members.forEach(member -> pods.database.cut(member.process));
+        pods.database.restore(backup);
+        pods.database.mend(standby.process);
+        return standby;
+    }
+
+    @Test
+    void shouldWaitForTheMembersWhenAStandbyHasSeenARestore() {
+        pods.settings = builder -> builder.quickRestart(true);
+        List<Pod> members = pods.start(3);
+        Pod standby = restoreBesideAStandby(members);
+
+        pods.pass(20);
+        assertThat(leads(standby)).isFalse();
+        members.forEach(member -> pods.database.mend(member.process));
+
+        pods.pass(60);
+        assertThat(members.get(0).get("k")).isEqualTo("after the backup");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldAnnounceTheLossWhenAStandbyContinuesFromARestoredDatabase(boolean quickRestart) {
+        pods.settings = builder -> builder.quickRestart(quickRestart);
+        List<Pod> members = pods.start(3);
+        Pod standby = restoreBesideAStandby(members);
+        members.forEach(member -> member.process.kill());
+
+        pods.await(Duration.ofSeconds(70), "the restart", () -> leads(standby));
+
+        assertThat(standby.get("k")).isEqualTo("in the backup");
+        assertThat(pods.restarts)
+                .filteredOn(restart -> restart.group().equals(STATE))
+                .singleElement()
+                .asString()
+                .contains("the database was restored");
+    }
+
+    @Test
+    void shouldContinueQuicklyAgainWhenALeaderHasServedAfterARestore() {
+        pods.settings = builder -> builder.quickRestart(true);
+        List<Pod> members = pods.start(3);
+        Pod standby = pods.start(1).get(0);
+        SimulatedDatabase.Backup backup = pods.database.backup();
+        pods.pass(7);
+        pods.database.restore(backup);
+        pods.pass(20);
+        members.get(0).put("k", "after the restore");
+        members.forEach(member -> member.process.kill());
+
+        pods.await(Duration.ofSeconds(10), "the restart", () -> leads(standby));
+
+        assertThat(standby.get("k")).isEqualTo("after the restore");
+        assertThat(pods.restarts).isEmpty();
+    }
+
     @Test
     void shouldServeOnAfterARestoreThatHasLostNoConfiguration() {
         List<Pod> three = pods.start(3);

@@ -128,7 +128,7 @@ public final class DisposableExtension implements NodeExtension {
     private void rolledBack() {
         waits.rolledBack();
         for (OfGroup group : groups.values()) {
-            group.restart.rolledBack();
+            group.restart.rolledBack(!(registers instanceof ElectionRegisters));
             group.lease.rolledBack();
         }
     }

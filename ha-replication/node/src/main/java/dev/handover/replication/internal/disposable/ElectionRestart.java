@@ -140,7 +140,7 @@ final class ElectionRestart implements Restarter {
         if (begins == Begins.NOT_YET) {
             return CompletableFuture.completedFuture(true);
         }
-        CompletableFuture<Boolean> isOver = begins == Begins.ALWAYS
+        CompletableFuture<Boolean> isOver = begins.mayLose()
                 ? CompletableFuture.completedFuture(true)
                 : isMarked(Objects.requireNonNull(seen.configuration(), "configuration"), worker); // L4: after the wait
         return isOver.thenCompose(over -> over && isWanted.getAsBoolean()

@@ -61,6 +61,9 @@ final class GroupRestart {
     /** The usual interval of checks would add a third to the short wait. */
     private static final long LONE_CHECK_MILLIS = 50;
 
+    /** A leader that serves this long after a rollback has noticed it, and has stored its entries again. */
+    private static final long MENDED_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final Replica replica;
     private final Environment environment;
     private final GroupRegister register;
@@ -76,6 +79,9 @@ final class GroupRestart {
 
     private final StoreContact contact = new StoreContact();
     private final Stranding stranding;
+
+    /** When this node noticed a rollback. Null if there was none, or a leader has served since. */
+    private @Nullable Long rolledBackNanos;
 
     private Instant leaderlessSince;
     private long leaderSeenNanos;
@@ -147,6 +153,9 @@ final class GroupRestart {
         if (isLed && !isFrozen) {
             leaderSeenNanos = nanos;
             leaderlessSince = environment.now();
+            if (rolledBackNanos != null && nanos - rolledBackNanos >= MENDED_NANOS) {
+                rolledBackNanos = null;
+            }
         }
         if (now != null
                 && !isLed
@@ -196,9 +205,21 @@ final class GroupRestart {
         return false;
     }
 
-    /** D4: a restored notice may have been removed in the changes that are lost, so the wait begins again. */
-    synchronized void rolledBack() {
+    /**
+     * D4: a restored notice may have been removed in the changes that are lost, so the wait begins again.
+     *
+     * @param isCertain false after a new connection to a store that shows no rollbacks (E4)
+     */
+    synchronized void rolledBack(boolean isCertain) {
         state = null;
+        if (isCertain) {
+            rolledBackNanos = environment.nanoTime();
+        }
+    }
+
+    /** D7: a restored mark may be outdated, and restored rows may end before the last acknowledged entry. */
+    private boolean trustsRows() {
+        return rolledBackNanos == null;
     }
 
     /** Returns by how much the wait of D4 is longer than with the default lease; zero if there is no such wait. */
@@ -269,7 +290,7 @@ final class GroupRestart {
             register.offer(RestartRules.claim(own, announced));
         }
         long waited = nanos - presentWait().learnedNanos;
-        boolean isLone = attempt.mayHaveShortLease(now);
+        boolean isLone = trustsRows() && attempt.mayHaveShortLease(now);
         boolean lasts = waited >= (isLone ? LONE_LASTING_NANOS : LASTING_NANOS);
         if (!hasLoggedWait && lasts) {
             hasLoggedWait = true;
@@ -287,8 +308,8 @@ final class GroupRestart {
         long loneTurnNanos = defers ? CLAIM_NANOS : isFirst ? 0 : LONE_CLAIM_NANOS;
         // D4: every store lease of the old history has ended. D13: its members have had the time to object
         if (presentWait().leftNanos(waitNanos(now, Begins.ALWAYS), nanos) + turnNanos <= 0 && contact.isSteady(nanos)) {
-            startAttempt(now, Begins.ALWAYS, nanos);
-        } else if (attempt.isWrittenThrough(now)
+            startAttempt(now, trustsRows() ? Begins.ALWAYS : Begins.AFTER_ROLLBACK, nanos);
+        } else if (trustsRows() && attempt.isWrittenThrough(now)
                 && presentWait().leftNanos(waitNanos(now, Begins.IF_COMPLETE), nanos) + loneTurnNanos <= 0
                 && contact.isSteady(nanos)) {
             // L5: the long lease has ended
@@ -308,7 +329,7 @@ final class GroupRestart {
 
     /** Returns the kind of attempt that is expected to succeed after the store lease. */
     private Begins steadyKind(State now) {
-        return attempt.isWrittenThrough(now) && tried != Begins.IF_COMPLETE ? Begins.IF_COMPLETE : Begins.ALWAYS;
+        return trustsRows() && attempt.isWrittenThrough(now) && tried != Begins.IF_COMPLETE ? Begins.IF_COMPLETE : Begins.ALWAYS;
     }
 
     private long waitNanos(State now, Begins begins) {
@@ -318,7 +339,7 @@ final class GroupRestart {
         return switch (begins) {
             case IF_SHORT_LEASE -> guarantees.shortWaitNanos(readLeaseNanos);
             case IF_COMPLETE -> guarantees.completeWaitNanos(now.group().leaseNanos(), readLeaseNanos);
-            case NOT_YET, ALWAYS -> guarantees.longWaitNanos(now.group().leaseNanos(), readLeaseNanos);
+            case NOT_YET, ALWAYS, AFTER_ROLLBACK -> guarantees.longWaitNanos(now.group().leaseNanos(), readLeaseNanos);
         };
     }
 
@@ -390,7 +411,7 @@ final class GroupRestart {
         } else if (now == null || now.group().notice() == null) {
             return "";
         }
-        boolean isShort = attempt.mayHaveShortLease(now) && tried == Begins.NOT_YET && !RestartAttempt.isRestored(now);
+        boolean isShort = trustsRows() && attempt.mayHaveShortLease(now) && tried == Begins.NOT_YET && !RestartAttempt.isRestored(now);
         Begins begins =
                 isShort ? Begins.IF_SHORT_LEASE : RestartAttempt.isRestored(now) ? Begins.ALWAYS : steadyKind(now);
         long left = Math.max(0, presentWait().leftNanos(waitNanos(now, begins), environment.nanoTime()));

@@ -147,20 +147,21 @@ final class RestartAttempt implements Restarter {
             return shortLease != null;
         }
         Inheritance inherited = begins == Begins.NOT_YET ? null : inheritance(seen); // L4: after the wait
-        if (inherited == null && begins != Begins.NOT_YET && begins != Begins.ALWAYS) {
+        if (inherited == null && begins != Begins.NOT_YET && !begins.mayLose()) {
             return false;
         }
-        Archived archived = complete(seen, known, begins == Begins.ALWAYS && inherited == null, isWanted);
+        boolean isRolledBack = begins == Begins.AFTER_ROLLBACK;
+        Archived archived = complete(seen, known, isRolledBack || begins.mayLose() && inherited == null, isWanted);
         ArchiveFeed feed = new ArchiveFeed(replica, known.lineage(), isWanted);
         boolean isComplete = inherited != null && inherited.giveTo(feed);
         if (inherited != null && !isComplete) {
-            if (begins == Begins.ALWAYS || !inherited.damage().isEmpty()) {
+            if (begins.mayLose() || !inherited.damage().isEmpty()) {
                 archived = complete(seen, known, true, isWanted);
                 isComplete = inherited.giveTo(feed);
             }
             if (!inherited.damage().isEmpty()) { // L8: only an operator gives up acknowledged writes
                 throw damaged(inherited);
-            } else if (!isComplete && begins != Begins.ALWAYS) {
+            } else if (!isComplete && !begins.mayLose()) {
                 return false;
             }
         }
@@ -168,7 +169,8 @@ final class RestartAttempt implements Restarter {
             if (replica.appliedState().held().awaitedIndex() != 0) {
                 feed.applyEnd();
             }
-            begin(seen, known, archived, since, inherited != null && isComplete ? inherited.mark() : null);
+            Mark reached = inherited != null && isComplete ? inherited.mark() : null;
+            begin(seen, known, archived, since, reached, isRolledBack);
         }
         return true;
     }
@@ -387,14 +389,15 @@ final class RestartAttempt implements Restarter {
     }
 
     /** @param reached the end of the entries that were written through, if this replica has them all */
-    private void begin(State seen, Configuration known, Archived archived, Instant since, @Nullable Mark reached)
+    private void begin(
+            State seen, Configuration known, Archived archived, Instant since, @Nullable Mark reached, boolean isRolledBack)
             throws IOException {
         DisposableGroup group = seen.group();
         long committed = replica.board().commitIndex();
         long index = reached == null ? committed : Math.max(committed, reached.index());
         boolean seemsComplete = reached != null || group.isClosed() && index >= group.closedIndex();
         long lostEpoch = seemsComplete ? lostEpochOutside(known, index) : 0;
-        boolean isComplete = seemsComplete && lostEpoch == 0; // D9: no index is used twice in one history
+        boolean isComplete = seemsComplete && lostEpoch == 0 && !isRolledBack; // D9: no index is used twice in one history
         boolean isReopened = isComplete && reached == null;
         if (!isComplete || isReopened) {
             ArchiveFeed.await(environment, SkippedEntries.forgetAfter(store, replica.group(), known, index));
@@ -417,7 +420,7 @@ final class RestartAttempt implements Restarter {
                 known.removed(),
                 0);
         if (restoredTo != null) {
-            report = new Report(known.lineage(), index, restoredTo, since, cause(seen, lostEpoch));
+            report = new Report(known.lineage(), index, restoredTo, since, cause(seen, isRolledBack || lostEpoch > 0));
         }
         if (isComplete && reached != null) { // L4: it may end before it has stored its own mark
             ArchiveFeed.await(environment, rows.markProposal(next, reached).get());
@@ -462,8 +465,8 @@ final class RestartAttempt implements Restarter {
                 loss.cause);
     }
 
-    private static String cause(State seen, long lostEpoch) {
-        if (seen.group().isFrozen() || lostEpoch > 0) {
+    private static String cause(State seen, boolean isRolledBack) {
+        if (seen.group().isFrozen() || isRolledBack) {
             return "the database was restored from an older state";
         }
         return isRestored(seen)

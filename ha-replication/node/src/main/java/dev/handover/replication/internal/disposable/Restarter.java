@@ -17,7 +17,14 @@ interface Restarter {
         IF_SHORT_LEASE,
         /** The store lease has ended, but holders of locks may still act. So nothing may be lost (L5). */
         IF_COMPLETE,
-        ALWAYS
+        ALWAYS,
+        /** The same, but the database has lost changes. So even rows without a gap may lack entries (D7). */
+        AFTER_ROLLBACK;
+
+        /** Returns whether the attempt may give up entries, because the whole wait of D4 has passed. */
+        boolean mayLose() {
+            return this == ALWAYS || this == AFTER_ROLLBACK;
+        }
     }
 
     /** Returns whether the stored configuration can have a mark of the short lease (L4). */
