@@ -5,5 +5,6 @@
     <encoder><pattern>%d{HH:mm:ss.SSS} %-5level %logger{0} - %msg%n</pattern></encoder>
   </appender>
   <logger name="dev.handover" level="INFO"/>
+  <logger name="dev.handover.replication.steps" level="${kv.steps:-INFO}"/>
   <root level="WARN"><appender-ref ref="err"/></root>
 </configuration>

@@ -27,6 +27,7 @@ final class RunningShop implements AutoCloseable {
                         "--spring.application.name=shop",
                         "--spring.datasource.url=" + database,
                         "--handover.store=database",
+                        "--logging.level.dev.handover.spring.internal.lifecycle.HandoverLifecycle=DEBUG",
                         "--handover.cache.enabled=true",
                         "--handover.transport.host=127.0.0.1",
                         "--server.address=127.0.0.1",

@@ -236,7 +236,7 @@ class OrderlyStopTest {
 
         job.get(30, SECONDS);
         assertThat(seen).containsExactly("begins", "ends as LEADER");
-        assertThat(log).contains("export was handed over before the stop").doesNotContain("may overlap");
+        assertThat(log).contains("[export a] is a FOLLOWER; b leads").doesNotContain("may overlap", "not handed over");
     }
 
     @Test
@@ -360,7 +360,7 @@ class OrderlyStopTest {
                                 .withCauseInstanceOf(TransferRefusedException.class);
                         context.stop();
 
-                        assertThat(log).contains("orders is not handed over").doesNotContain("was handed over");
+                        assertThat(log).contains("orders is not handed over").doesNotContain("[orders a] is a FOLLOWER");
                         memory.store.reachable(true);
                     });
         }

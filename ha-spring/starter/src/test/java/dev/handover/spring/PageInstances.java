@@ -40,7 +40,7 @@ final class PageInstances implements AutoCloseable {
 
     /** Starts an instance, and waits until it is in sync in the group. */
     Child start(Program application, int port) {
-        String joined = instances.isEmpty() ? "epoch 1" : "FOLLOWER";
+        String joined = instances.isEmpty() ? "leads in epoch" : "FOLLOWER";
         Child instance = application
                 .with(
                         "--server.address=127.0.0.1",

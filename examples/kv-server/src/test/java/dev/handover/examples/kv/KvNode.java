@@ -78,6 +78,7 @@ public final class KvNode {
         arguments.add(SharedClasses.option(KvCluster.jar()));
         if (cluster.hasSideGroups()) {
             arguments.add("-D" + SideGroups.PORT + "=" + sidePort);
+            arguments.add("-Dkv.steps=DEBUG"); // the soak compares the leaders of all epochs of all groups
         }
         arguments.addAll(cluster.program());
         arguments.addAll(List.of("--id", id, "--group", "kv", "--data", data().toString()));

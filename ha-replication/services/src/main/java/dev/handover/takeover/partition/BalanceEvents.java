@@ -33,15 +33,13 @@ final class BalanceEvents {
      */
     void publishIfChanged(BalanceStatus status) {
         BalanceStep step = status.settled() ? BalanceStep.SETTLED : BalanceStep.SPREADING;
-        String detail = (status.awaited().isEmpty() ? "nobody is awaited" : "awaited: " + status.awaited())
+        String detail = (status.awaited().isEmpty() ? "" : ", awaited: " + status.awaited())
                 + (status.draining().isEmpty() ? "" : ", draining: " + status.draining());
         if (step != last || !detail.equals(lastDetail)) {
             last = step;
             lastDetail = detail;
-            publishForPartition(
-                    first,
-                    step,
-                    "this instance leads " + status.led() + ", " + status.left() + " are to move, " + detail);
+            String left = status.left() == 0 ? "" : ", " + status.left() + " are to move";
+            publishForPartition(first, step, "this instance leads " + status.led() + left + detail);
         }
     }
 }

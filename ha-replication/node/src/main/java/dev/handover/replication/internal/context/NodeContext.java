@@ -44,7 +44,7 @@ public interface NodeContext {
 
     EventBus events();
 
-    ElectionLines electionLines();
+    GroupLines groupLines();
 
     /** Returns whether the calling thread is one of the node's, which must not wait for the node. */
     default boolean isOwnThread() {

@@ -29,7 +29,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.event.Level;
 
 /**
  * Makes this replica the leader of an election whose members are gone. An election has no data to lose, so it needs no
@@ -209,11 +208,7 @@ final class ElectionRestart implements Restarter {
         return register.store(RestartRules.close(last, Math.max(1, servedIndex)))
                 .thenApply(isClosed -> {
                     if (isClosed) {
-                        Loggers.log(
-                                LOG,
-                                replica.node().electionLines().level(replica.group(), Level.INFO, "has closed"),
-                                "{} has closed the election; the next instance continues at once",
-                                replica.label());
+                        LOG.debug("{} has closed the election; the next instance continues at once", replica.label());
                     }
                     return isClosed;
                 });

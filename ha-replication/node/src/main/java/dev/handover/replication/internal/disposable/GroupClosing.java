@@ -182,7 +182,7 @@ final class GroupClosing {
         CompletableFuture<Boolean> closed =
                 registers.change(GroupRecord.name(replica.group()), RestartRules.close(last, index));
         if (environment.get(closed, deadline.leftNanos(), TimeUnit.NANOSECONDS)) {
-            LOG.info("{} has closed the group at entry {}; the next instance continues there", replica.label(), index);
+            LOG.debug("{} has closed the group at entry {}; the next instance continues there", replica.label(), index);
         } else {
             LOG.info("{} has not closed the group, because its configuration has changed meanwhile", replica.label());
         }

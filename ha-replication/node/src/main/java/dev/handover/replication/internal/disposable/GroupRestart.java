@@ -297,7 +297,7 @@ final class GroupRestart {
             // The absence of a leader, or the rollback, is the warning.
             Loggers.log(
                     LOG,
-                    replica.node().electionLines().level(replica.group(), Level.INFO, "waits for its restart"),
+                    replica.node().groupLines().level(replica.group(), Level.INFO, "waits for its restart"),
                     "{} {}",
                     replica.label(),
                     awaited());

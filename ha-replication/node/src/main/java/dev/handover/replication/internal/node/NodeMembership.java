@@ -278,7 +278,7 @@ public final class NodeMembership {
                 throw new IllegalStateException("[" + group + " " + self + "] " + refusal);
             }
             node.extensions().beforeJoin(group);
-            node.electionLines().joined(group, stateMachine.unwrap() instanceof NoStateMachine);
+            node.groupLines().joined(group, stateMachine.unwrap() instanceof NoStateMachine);
             Replica replica = open(group, stateMachine);
             replica.extendWith(node.extensions().groupJoined(replica));
             replicas.add(replica);

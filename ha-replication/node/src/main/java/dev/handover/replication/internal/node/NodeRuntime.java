@@ -10,7 +10,7 @@ import dev.handover.internal.Environment;
 import dev.handover.replication.internal.calls.Applier;
 import dev.handover.replication.internal.colours.ColourClaims;
 import dev.handover.replication.internal.context.AnswerObserver;
-import dev.handover.replication.internal.context.ElectionLines;
+import dev.handover.replication.internal.context.GroupLines;
 import dev.handover.replication.internal.context.WantedVersions;
 import dev.handover.replication.internal.disk.DiskWriter;
 import dev.handover.replication.internal.history.HistorySearch;
@@ -61,8 +61,8 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
     private final Transport transport;
     private final ConfigurationStore configurationStore;
     private final Path directory;
-    private final ElectionLines electionLines =
-            new ElectionLines(() -> environment().nanoTime());
+    private final GroupLines groupLines =
+            new GroupLines(() -> environment().nanoTime());
     private final EventBus events;
     private final JoinedReplicas replicas = new JoinedReplicas();
     private final NodeExtensions extensions = new NodeExtensions();
@@ -148,15 +148,15 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
     }
 
     @Override
-    public ElectionLines electionLines() {
-        return electionLines;
+    public GroupLines groupLines() {
+        return groupLines;
     }
 
     public void start() throws IOException {
         FrameLimits.check(options, transport, configurationStore);
         trust.guard(transport);
         transport.storeServers(configurationStore::servers);
-        events.subscribe(new EventLog(electionLines));
+        events.subscribe(new EventLog(groupLines));
         events.subscribe(drains::happened);
         events.subscribe(slowness::happened);
         events.subscribe(startPhase);

@@ -2,7 +2,6 @@ package dev.handover.replication.internal.replica;
 
 import dev.handover.NodeId;
 import dev.handover.Role;
-import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.internal.calls.Admission;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.protocol.internal.Event;
@@ -11,8 +10,6 @@ import dev.handover.replication.protocol.internal.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.event.Level;
 
 /**
  * An orderly stop of one group on this node, in three parts. First, the core transfers the leadership, and from then
@@ -21,7 +18,6 @@ import org.slf4j.event.Level;
  * part can begin earlier, while callers are still served. Belongs to the event loop.
  */
 public final class StopSequence {
-    private static final Logger LOG = Loggers.of(StopSequence.class);
 
     private enum Part {
         NOT_BEGUN,
@@ -87,11 +83,8 @@ public final class StopSequence {
         if (part == Part.NOT_BEGUN) {
             prepare();
             if (core.role().leads() && !core.isHandingOver() && !awaitsAnyHeir) {
-                Loggers.log(
-                        LOG,
-                        replica.node().electionLines().level(replica.group(), Level.INFO, "stops alone"),
-                        "{} stops without a hand-over: nobody else is there to lead",
-                        replica.label());
+                String text = "stops; no other instance is ready to take over";
+                replica.node().groupLines().routine(replica.group(), replica.label(), text);
             }
             enter(Part.HAND_OVER);
             advance();

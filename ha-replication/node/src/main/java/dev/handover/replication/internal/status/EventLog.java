@@ -5,7 +5,8 @@ import dev.handover.GroupId;
 import dev.handover.Role;
 import dev.handover.event.HaEvent;
 import dev.handover.logging.internal.Loggers;
-import dev.handover.replication.internal.context.ElectionLines;
+import dev.handover.replication.internal.context.GroupLines;
+import dev.handover.replication.register.internal.DisposableGroup;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -15,28 +16,22 @@ import org.slf4j.event.Level;
 
 /**
  * Logs events, on the event thread. Every node logs failures at INFO or above. Planned changes occur for each group at
- * every start and release, so only the old and the new leader log one line each, and the rest goes to {@link #STEPS}.
- * {@link RedundancyLog} has the redundancy.
+ * every start and release, so their steps go to {@link GroupLines#STEPS}. {@link LeaderLog} has their result, and
+ * {@link RedundancyLog} the redundancy.
  */
 public final class EventLog implements Consumer<HaEvent> {
-    /** Logs at DEBUG. Operators can enable it without the node's other debug output. */
-    static final Logger STEPS = Loggers.of("dev.handover.replication.steps");
-
     private static final Logger LOG = Loggers.of("dev.handover.replication");
 
     /** The reasons of configurations that no failure has caused. */
-    private static final Pattern PLANNED = Pattern.compile("new group|(added|standing by) \\[.*"
-            + "|transfer from [^:]+(: it is being stopped)?|removed \\[([^:]+: stopped)+]");
+    private static final Pattern PLANNED = Pattern.compile("new group|(added|standing by) \\[.*|feature level .*|"
+            + DisposableGroup.CONTINUED
+            + "|transfer from [^:]+(: it is being stopped|: \\S+ is preferred)?|removed \\[([^:]+: stopped)+]");
 
-    /** For this number of groups, a node logs that it has become a follower. */
-    private static final int LOGGED_JOINS = 3;
-
-    private final ElectionLines lines;
-    private final Set<GroupId> joined = new HashSet<>();
+    private final GroupLines lines;
     /** The groups that this node has won in a failover, and does not serve yet. */
     private final Set<GroupId> failingOver = new HashSet<>();
 
-    public EventLog(ElectionLines lines) {
+    public EventLog(GroupLines lines) {
         this.lines = lines;
     }
 
@@ -44,13 +39,12 @@ public final class EventLog implements Consumer<HaEvent> {
     public void accept(HaEvent event) {
         if (event instanceof HaEvent.RoleChanged e) {
             boolean isMember = e.to() == Role.LEADER || e.to() == Role.RECONCILING || e.to() == Role.FOLLOWER;
-            boolean isNotable = isMember && (e.from() == Role.LEADER || !isPlanned(e.reason()) || isFirstJoin(e));
+            boolean isNotable = isMember && !isPlanned(e.reason());
             step(e, isNotable, e.to() + " in epoch " + e.epoch() + " (was " + e.from() + "): " + e.reason());
         } else if (event instanceof HaEvent.ConfigurationChanged e) {
             Configuration now = e.configuration();
             String members = "leader " + now.leader() + ", in sync " + now.inSync();
-            boolean isNotable = now.leader().node().equals(e.node()) || !isPlanned(now.reason());
-            step(e, isNotable, "epoch " + now.epoch() + ": " + members + " (" + now.reason() + ")");
+            step(e, !isPlanned(now.reason()), "epoch " + now.epoch() + ": " + members + " (" + now.reason() + ")");
         } else if (event instanceof HaEvent.Paced e) {
             log(e, Level.WARN, e.explained());
         } else if (event instanceof HaEvent.Stalled e) {
@@ -66,7 +60,8 @@ public final class EventLog implements Consumer<HaEvent> {
         } else if (event instanceof HaEvent.Transfer e) {
             boolean failed = e.step().isLast() && e.step() != HaEvent.TransferStep.SERVING;
             String target = e.target() == null ? "" : " to " + e.target();
-            step(e, failed, "transfer" + target + " " + e.step() + " in epoch " + e.epoch() + ": " + e.detail());
+            boolean isNotable = failed && !hasLostTarget(e.detail());
+            step(e, isNotable, "transfer" + target + " " + e.step() + " in epoch " + e.epoch() + ": " + e.detail());
         } else if (event instanceof HaEvent.ReplicaFaulted e) {
             log(e, Level.WARN, "FAULTED: " + e.reason());
         } else if (event instanceof HaEvent.StoreRolledBack e) { // StoreMonitor logs Coordination events, once per node
@@ -90,7 +85,7 @@ public final class EventLog implements Consumer<HaEvent> {
             Level level = e.step() == HaEvent.BalanceStep.TO_AND_FRO ? Level.WARN : Level.INFO;
             log(
                     e,
-                    isRoutine ? Level.DEBUG : level,
+                    isRoutine || hasLostTarget(e.detail()) ? Level.DEBUG : level,
                     "partitions " + e.partitions() + " " + e.step() + ": " + e.detail());
         } else if (event instanceof HaEvent.PeerConnection e) { // the transport logs it once for all groups
             String peer = " with " + e.peer();
@@ -102,9 +97,9 @@ public final class EventLog implements Consumer<HaEvent> {
         return PLANNED.matcher(reason).matches();
     }
 
-    /** Without such a line, the log of a second instance would not show that it can take over. */
-    private boolean isFirstJoin(HaEvent.RoleChanged event) {
-        return event.to() == Role.FOLLOWER && joined.size() < LOGGED_JOINS && joined.add(event.group());
+    /** The balancer meets such a target of a transfer in an orderly stop. The loss of a node has its own lines. */
+    private static boolean hasLostTarget(String detail) {
+        return detail.contains("cannot be reached or is stopping");
     }
 
     private boolean belongsToFailover(HaEvent.TakeOver event) {
@@ -121,6 +116,6 @@ public final class EventLog implements Consumer<HaEvent> {
     }
 
     private static void log(HaEvent event, Level level, String text) {
-        Loggers.log(level == Level.DEBUG ? STEPS : LOG, level, "[{} {}] {}", event.group(), event.node(), text);
+        Loggers.log(level == Level.DEBUG ? GroupLines.STEPS : LOG, level, "[{} {}] {}", event.group(), event.node(), text);
     }
 }

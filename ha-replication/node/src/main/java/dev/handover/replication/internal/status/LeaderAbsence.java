@@ -114,7 +114,7 @@ final class LeaderAbsence {
     }
 
     private Level level(Level usual, String text) {
-        return replica.node().electionLines().level(replica.group(), usual, text);
+        return replica.node().groupLines().level(replica.group(), usual, text);
     }
 
     private boolean lacksLeader(Standing now) {

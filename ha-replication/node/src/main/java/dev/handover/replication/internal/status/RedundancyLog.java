@@ -3,6 +3,7 @@ package dev.handover.replication.internal.status;
 import dev.handover.NodeId;
 import dev.handover.Redundancy;
 import dev.handover.logging.internal.Loggers;
+import dev.handover.replication.internal.context.GroupLines;
 import dev.handover.replication.register.internal.DisposableGroup;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -76,7 +77,7 @@ final class RedundancyLog {
     private void write(Level level, Redundancy now, String why) {
         writer.execute(() -> {
             String text = describe(now, why);
-            Logger logger = level == Level.DEBUG ? EventLog.STEPS : LOG;
+            Logger logger = level == Level.DEBUG ? GroupLines.STEPS : LOG;
             Loggers.log(logger, levels.apply(level, text), "{} {}", label, text);
         });
     }

@@ -98,7 +98,7 @@ public final class StatusBoard {
                 replica.node().options().topology().copies().limit());
         redundancyLog =
                 new RedundancyLog(replica.label(), replica.node().events()::execute, (level, text) -> replica.node()
-                        .electionLines()
+                        .groupLines()
                         .level(replica.group(), level, text));
     }
 

@@ -30,6 +30,7 @@ public final class StatusListeners {
     private final ReplicaContext replica;
     private final StatusBoard board;
     private final Departures departures;
+    private final LeaderLog leaderLog;
     private final List<Consumer<GroupStatus>> listeners = new CopyOnWriteArrayList<>();
     /** The state that was last reported to listeners and events. */
     private Standing told;
@@ -38,6 +39,7 @@ public final class StatusListeners {
         this.replica = replica;
         this.board = board;
         departures = board.departures();
+        leaderLog = new LeaderLog(replica, departures);
         told = board.standing();
     }
 
@@ -96,6 +98,7 @@ public final class StatusListeners {
             replica.publish(new HaEvent.ConfigurationChanged(at, self, group, configuration));
             followRedundancy(configuration, configuration.reason(), awaited(changed));
         }
+        leaderLog.changed(before.role(), told);
     }
 
     /** Returns the nodes that have left the in-sync set, or are about to. */

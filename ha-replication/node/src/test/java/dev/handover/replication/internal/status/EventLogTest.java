@@ -10,11 +10,10 @@ import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Role;
 import dev.handover.event.HaEvent;
-import dev.handover.replication.internal.context.ElectionLines;
+import dev.handover.replication.internal.context.GroupLines;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -74,29 +73,18 @@ class EventLogTest {
             LEARNER  | removed [b/02: silent, c/03: stopped]      | true
             LEARNER  | transfer from b/02: the own disk is full   | true
             LEARNER  | take-over from b/02                        | true
-            LEADER   | transfer from a/01                         | true
+            LEARNER  | feature level 2 to 4                       | false
+            LEARNER  | continued after an orderly stop            | false
+            LEADER   | transfer from a/01                         | false
+            LEADER   | transfer from a/01: b is preferred         | false
+            LEADER   | take-over from a/01                        | true
             """)
-    void shouldLogAPlannedChangeOnlyOnALeader(Role before, String reason, boolean isLogged) {
+    void shouldLogARoleAtInfoOnlyAfterAFailure(Role before, String reason, boolean isLogged) {
         HaEvent event = new HaEvent.RoleChanged(Instant.now(), NODE, GROUP, before, Role.FOLLOWER, 7, reason);
 
-        assertThat(logged(List.of(joins(GROUP), event)))
+        assertThat(logged(List.of(event)))
                 .extracting(ILoggingEvent::getLevel)
-                .containsExactly(Level.INFO, isLogged ? Level.INFO : Level.DEBUG);
-    }
-
-    @Test
-    void shouldLogThatItFollowsOnlyForItsFirstGroups() {
-        List<HaEvent> events = Stream.of("a", "b", "c", "d")
-                .map(name -> joins(GroupId.of(name)))
-                .toList();
-
-        assertThat(logged(events))
-                .extracting(ILoggingEvent::getLevel)
-                .containsExactly(Level.INFO, Level.INFO, Level.INFO, Level.DEBUG);
-    }
-
-    private static HaEvent joins(GroupId group) {
-        return new HaEvent.RoleChanged(Instant.now(), NODE, group, Role.LEARNER, Role.FOLLOWER, 2, "added [a/01]");
+                .containsExactly(isLogged ? Level.INFO : Level.DEBUG);
     }
 
     private static List<ILoggingEvent> logged(List<HaEvent> events) {
@@ -105,7 +93,7 @@ class EventLogTest {
         appender.start();
         logger.addAppender(appender);
         try {
-            events.forEach(new EventLog(new ElectionLines(() -> 0)));
+            events.forEach(new EventLog(new GroupLines(() -> 0)));
         } finally {
             logger.detachAppender(appender);
         }

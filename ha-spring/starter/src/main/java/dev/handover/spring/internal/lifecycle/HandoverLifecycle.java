@@ -11,17 +11,15 @@ import dev.handover.spring.internal.properties.HandoverProperties;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.event.Level;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
@@ -66,8 +64,8 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
     /** The longest patience of the elections. */
     private volatile Duration patience = Duration.ZERO;
 
-    /** How many elections have had each outcome in this stop. */
-    private final Map<String, Integer> logged = new ConcurrentHashMap<>();
+    /** How many elections no other instance has taken in this stop. */
+    private final AtomicInteger untaken = new AtomicInteger();
 
     /** The groups that this instance led when it began to close. Some move before their turn, while a run finishes. */
     private volatile List<ManagedLog> ledAtClose = List.of();
@@ -179,7 +177,7 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
     @Override
     public void stop(Runnable callback) {
         running = false;
-        logged.clear();
+        untaken.set(0);
         // After a mere stop, the context may start again.
         boolean closes = context instanceof ConfigurableApplicationContext closing && closing.isClosed();
         RunningJobs.Ends ends = jobs.suspend(grace, jobTimeout());
@@ -243,9 +241,7 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
         for (ManagedLog log : led) {
             if (closes && !log.isSharedState()) { // the node transfers it when its leader tasks have ended
                 handOvers.add(prepared.thenRun(() -> logLeader(log)));
-            } else if (isAlone(log)) { // a transfer would be refused and logged as a problem, which this is not
-                logLeader(log);
-            } else {
+            } else if (!isAlone(log)) { // a transfer would be refused and logged as a problem, which this is not
                 handOvers.add(handOver(log));
             }
         }
@@ -294,14 +290,14 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
         return election.current() instanceof Leadership.Leading;
     }
 
+    /** Logs at INFO only what has gone wrong. The node logs who leads now, or that no other instance is there. */
     private void logLeader(ManagedLog log) {
         GroupStatus status = log.status();
-        String text = status.leader() != null && !status.self().node().equals(status.leader())
-                ? "was handed over before the stop: " + status.leader() + " leads"
-                : "is not handed over before the stop: "
-                        + (isAlone(log) ? "this instance is the only one in sync" : "no other instance has taken it");
-        boolean isRepeated = log.isElection() && logged.merge(text, 1, Integer::sum) > MAX_EQUAL_LINES;
-        Loggers.log(LOG, isRepeated ? Level.DEBUG : Level.INFO, "{} {}", log.group(), text);
+        if (status.leader() != null && !status.self().node().equals(status.leader())) {
+            LOG.debug("{} was handed over before the stop: {} leads", log.group(), status.leader());
+        } else if (!isAlone(log) && (!log.isElection() || untaken.incrementAndGet() <= MAX_EQUAL_LINES)) {
+            LOG.info("{} is not handed over before the stop: no other instance has taken it", log.group());
+        }
     }
 
     private static boolean isAlone(ManagedLog log) {
@@ -316,7 +312,7 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
             } else if (!result.transferred()) {
                 LOG.info("{} is not handed over before the stop: {}", log.group(), result.detail());
             } else {
-                LOG.info(
+                LOG.debug(
                         "{} was handed over before the stop, with a pause of {} ms: {}",
                         log.group(),
                         result.pause().toMillis(),

@@ -99,6 +99,9 @@ final class NodeLogs {
                 findings.add(epoch + " has two leaders, " + before + " and " + leads.group(2));
             }
         }
+        if (line.contains(" DEBUG ")) {
+            return; // routine steps are read only for their leaders
+        }
         if (NEVER.matcher(line).find() && !EXPECTED.matcher(line).find()) {
             findings.add(line);
         }

@@ -13,12 +13,15 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * Keeps the log of a node with many elections short. They all see the same starts and stops. So if one has just logged
- * a line, the others log theirs at DEBUG. Any thread.
+ * Keeps the log of a node with many groups short. They all see the same starts and stops. So if an election has just
+ * logged a line, the others log theirs at DEBUG. Groups with state do that only for routine lines. Any thread.
  */
-public final class ElectionLines {
-    /** Up to this number of elections, each logs all its lines. */
+public final class GroupLines {
+    /** Up to this number of elections, or of groups with state, each logs all its lines. */
     static final int FEW = 3;
+
+    /** Logs at DEBUG. Operators can enable it without the node's other debug output. */
+    public static final Logger STEPS = Loggers.of("dev.handover.replication.steps");
 
     private static final Logger LOG = Loggers.of("dev.handover.replication");
     private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -29,18 +32,29 @@ public final class ElectionLines {
 
     private final LongSupplier clock;
     private final Set<GroupId> elections = ConcurrentHashMap.newKeySet();
+    private final Set<GroupId> withState = ConcurrentHashMap.newKeySet();
     private final Map<String, First> recent = new HashMap<>();
 
-    public ElectionLines(LongSupplier clock) {
+    public GroupLines(LongSupplier clock) {
         this.clock = clock;
     }
 
     public void joined(GroupId group, boolean isElection) {
-        if (!isElection) {
-            elections.remove(group);
-        } else if (elections.add(group) && elections.size() == FEW + 1) {
-            LOG.info("This node has more than {} elections. Equal lines are logged once; set DEBUG to see each", FEW);
+        boolean hadFew = Math.max(elections.size(), withState.size()) <= FEW;
+        (isElection ? withState : elections).remove(group);
+        Set<GroupId> kind = isElection ? elections : withState;
+        if (kind.add(group) && kind.size() > FEW && hadFew) {
+            LOG.info("This node has many jobs, partitions or state machines. A line that they have in common is logged"
+                    + " for one of them; set DEBUG to see each");
         }
+    }
+
+    /** Logs a line of a healthy start or stop. */
+    public void routine(GroupId group, String label, String text) {
+        Level level = withState.contains(group)
+                ? level(withState, group, Level.INFO, "with state " + text)
+                : level(group, Level.INFO, text);
+        Loggers.log(level == Level.DEBUG ? STEPS : LOG, level, "{} {}", label, text);
     }
 
     /** A regular expression took a twentieth of the time in which hundreds of elections start. */
@@ -75,7 +89,11 @@ public final class ElectionLines {
 
     /** Returns the level for a line, whose text is given without the group's label. */
     public Level level(GroupId group, Level usual, String text) {
-        if (elections.size() <= FEW || !elections.contains(group)) {
+        return level(elections, group, usual, text);
+    }
+
+    private Level level(Set<GroupId> kind, GroupId group, Level usual, String text) {
+        if (kind.size() <= FEW || !kind.contains(group)) {
             return usual;
         }
         String key = usual + withoutNumbers(text);

@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.slf4j.event.Level;
 
-class ElectionLinesTest {
+class GroupLinesTest {
     private long nanos;
-    private final ElectionLines lines = new ElectionLines(() -> nanos);
+    private final GroupLines lines = new GroupLines(() -> nanos);
 
     private Level level(String group, String text) {
         return lines.level(GroupId.of(group), Level.INFO, text);
