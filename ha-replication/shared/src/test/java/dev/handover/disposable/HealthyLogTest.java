@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 class HealthyLogTest {
     private static final Logger LOG = (Logger) LoggerFactory.getLogger("dev.handover");
     private static final String MANY = "This node has many jobs, partitions or state machines. A line that they have"
- + " in common is logged for one of them; set DEBUG to see each";
+            + " in common is logged for one of them; set DEBUG to see each";
 
     private final Pods pods = new Pods();
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
@@ -40,19 +40,44 @@ class HealthyLogTest {
     @Test
     void shouldLogWhoLeadsAndWhoCanTakeOver() {
         Pod first = start();
-        assertThat(newLines()).containsExactlyInAnyOrder(MANY, "[state pod-0] an acknowledged write is", "[state pod-0] leads in epoch N; no other instance is ready to take over", "[job pod-0] leads in epoch N; no other instance is ready to take over");
+        assertThat(newLines())
+                .containsExactlyInAnyOrder(
+                        MANY,
+                        "[state pod-0] an acknowledged write is",
+                        "[state pod-0] leads in epoch N; no other instance is ready to take over",
+                        "[job pod-0] leads in epoch N; no other instance is ready to take over");
 
         Pod second = start();
-        assertThat(newLines()).containsExactlyInAnyOrder(MANY, "[state pod-1] an acknowledged write is", "[state pod-0] leads in epoch N; pod-1 is ready to take over", "[job pod-0] leads in epoch N; pod-1 is ready to take over", "[state pod-1] is a FOLLOWER; pod-0 leads", "[job pod-1] is a FOLLOWER; pod-0 leads");
+        assertThat(newLines())
+                .containsExactlyInAnyOrder(
+                        MANY,
+                        "[state pod-1] an acknowledged write is",
+                        "[state pod-0] leads in epoch N; pod-1 is ready to take over",
+                        "[job pod-0] leads in epoch N; pod-1 is ready to take over",
+                        "[state pod-1] is a FOLLOWER; pod-0 leads",
+                        "[job pod-1] is a FOLLOWER; pod-0 leads");
 
         first.stop();
-        assertThat(newLines()).containsExactlyInAnyOrder("[state pod-0] is a FOLLOWER; pod-1 leads", "[job pod-0] is a FOLLOWER; pod-1 leads", "[state pod-1] leads in epoch N; no other instance is ready to take over", "[job pod-1] leads in epoch N; no other instance is ready to take over");
+        assertThat(newLines())
+                .containsExactlyInAnyOrder(
+                        "[state pod-0] is a FOLLOWER; pod-1 leads",
+                        "[job pod-0] is a FOLLOWER; pod-1 leads",
+                        "[state pod-1] leads in epoch N; no other instance is ready to take over",
+                        "[job pod-1] leads in epoch N; no other instance is ready to take over");
 
         second.stop();
-        assertThat(newLines()).containsExactlyInAnyOrder("[state pod-1] stops; no other instance is ready to take over", "[job pod-1] stops; no other instance is ready to take over");
+        assertThat(newLines())
+                .containsExactlyInAnyOrder(
+                        "[state pod-1] stops; no other instance is ready to take over",
+                        "[job pod-1] stops; no other instance is ready to take over");
 
         start();
-        assertThat(newLines()).containsExactlyInAnyOrder(MANY, "[state pod-2] an acknowledged write is", "[state pod-2] leads in epoch N; no other instance is ready to take over", "[job pod-2] leads in epoch N; no other instance is ready to take over");
+        assertThat(newLines())
+                .containsExactlyInAnyOrder(
+                        MANY,
+                        "[state pod-2] an acknowledged write is",
+                        "[state pod-2] leads in epoch N; no other instance is ready to take over",
+                        "[job pod-2] leads in epoch N; no other instance is ready to take over");
     }
 
     @Test

@@ -360,7 +360,9 @@ class OrderlyStopTest {
                                 .withCauseInstanceOf(TransferRefusedException.class);
                         context.stop();
 
-                        assertThat(log).contains("orders is not handed over").doesNotContain("[orders a] is a FOLLOWER");
+                        assertThat(log)
+                                .contains("orders is not handed over")
+                                .doesNotContain("[orders a] is a FOLLOWER");
                         memory.store.reachable(true);
                     });
         }

@@ -3,12 +3,12 @@ package dev.handover.replication.internal.context;
 import dev.handover.GroupId;
 import dev.handover.logging.internal.Loggers;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
@@ -25,8 +25,8 @@ public final class GroupLines {
 
     private static final Logger LOG = Loggers.of("dev.handover.replication");
     private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(30);
-    /** What precedes ids of logs, epochs and indexes, which differ between groups. */
-    private static final List<String> BEFORE_NUMBER = List.of("epoch ", "index ", "barrier ", "entry ", "up to ");
+    /** Ids of logs, epochs and indexes, which differ between groups. */
+    private static final Pattern NUMBER = Pattern.compile("/\\p{XDigit}+|(epoch|index|barrier|entry|up to) \\d+");
 
     private record First(GroupId group, long nanos) {}
 
@@ -49,62 +49,33 @@ public final class GroupLines {
         }
     }
 
-    /** Logs a line of a healthy start or stop. */
-    public void routine(GroupId group, String label, String text) {
-        Level level = withState.contains(group)
-                ? level(withState, group, Level.INFO, "with state " + text)
-                : level(group, Level.INFO, text);
-        Loggers.log(level == Level.DEBUG ? STEPS : LOG, level, "{} {}", label, text);
-    }
-
-    /** A regular expression took a twentieth of the time in which hundreds of elections start. */
-    private static String withoutNumbers(String text) {
-        StringBuilder kept = new StringBuilder(text.length());
-        for (int at = 0; at < text.length(); ) {
-            char next = text.charAt(at);
-            int end = next == '/' ? endOfNumber(text, at + 1, 16) : at + 1;
-            if (Character.isDigit(next) && followsName(text, at)) {
-                end = endOfNumber(text, at, 10);
-            } else {
-                kept.append(next);
-            }
-            at = end;
-        }
-        return kept.toString();
-    }
-
-    private static boolean followsName(String text, int at) {
-        return at > 0
-                && text.charAt(at - 1) == ' '
-                && BEFORE_NUMBER.stream().anyMatch(name -> text.startsWith(name, at - name.length()));
-    }
-
-    private static int endOfNumber(String text, int from, int radix) {
-        int end = from;
-        while (end < text.length() && Character.digit(text.charAt(end), radix) >= 0) {
-            end++;
-        }
-        return end;
+    /** Logs a line of a healthy start or stop. Lines with the same key are equal. */
+    public void routine(GroupId group, String key, String line) {
+        boolean isFirst = withState.contains(group)
+                ? isFirst(withState, group, "with state " + key)
+                : isFirst(elections, group, key);
+        Loggers.log(isFirst ? LOG : STEPS, isFirst ? Level.INFO : Level.DEBUG, "{}", line);
     }
 
     /** Returns the level for a line, whose text is given without the group's label. */
     public Level level(GroupId group, Level usual, String text) {
-        return level(elections, group, usual, text);
+        return usual != Level.DEBUG
+                        && isFirst(
+                                elections, group, usual + NUMBER.matcher(text).replaceAll("$1"))
+                ? usual
+                : Level.DEBUG;
     }
 
-    private Level level(Set<GroupId> kind, GroupId group, Level usual, String text) {
+    private boolean isFirst(Set<GroupId> kind, GroupId group, String key) {
         if (kind.size() <= FEW || !kind.contains(group)) {
-            return usual;
+            return true;
         }
-        String key = usual + withoutNumbers(text);
         long nowNanos = clock.getAsLong();
         synchronized (recent) {
             recent.values().removeIf(first -> nowNanos - first.nanos > RECENT_NANOS);
             return recent.computeIfAbsent(key, line -> new First(group, nowNanos))
-                            .group
-                            .equals(group)
-                    ? usual
-                    : Level.DEBUG;
+                    .group
+                    .equals(group);
         }
     }
 }

@@ -205,13 +205,7 @@ final class ElectionRestart implements Restarter {
         if (last == null) {
             return CompletableFuture.completedFuture(false);
         }
-        return register.store(RestartRules.close(last, Math.max(1, servedIndex)))
-                .thenApply(isClosed -> {
-                    if (isClosed) {
-                        LOG.debug("{} has closed the election; the next instance continues at once", replica.label());
-                    }
-                    return isClosed;
-                });
+        return register.store(RestartRules.close(last, Math.max(1, servedIndex)));
     }
 
     private <T> CompletableFuture<T> onLoop(Supplier<T> question) {

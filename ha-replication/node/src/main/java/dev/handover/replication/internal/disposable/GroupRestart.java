@@ -309,7 +309,8 @@ final class GroupRestart {
         // D4: every store lease of the old history has ended. D13: its members have had the time to object
         if (presentWait().leftNanos(waitNanos(now, Begins.ALWAYS), nanos) + turnNanos <= 0 && contact.isSteady(nanos)) {
             startAttempt(now, trustsRows() ? Begins.ALWAYS : Begins.AFTER_ROLLBACK, nanos);
-        } else if (trustsRows() && attempt.isWrittenThrough(now)
+        } else if (trustsRows()
+                && attempt.isWrittenThrough(now)
                 && presentWait().leftNanos(waitNanos(now, Begins.IF_COMPLETE), nanos) + loneTurnNanos <= 0
                 && contact.isSteady(nanos)) {
             // L5: the long lease has ended
@@ -329,7 +330,9 @@ final class GroupRestart {
 
     /** Returns the kind of attempt that is expected to succeed after the store lease. */
     private Begins steadyKind(State now) {
-        return trustsRows() && attempt.isWrittenThrough(now) && tried != Begins.IF_COMPLETE ? Begins.IF_COMPLETE : Begins.ALWAYS;
+        return trustsRows() && attempt.isWrittenThrough(now) && tried != Begins.IF_COMPLETE
+                ? Begins.IF_COMPLETE
+                : Begins.ALWAYS;
     }
 
     private long waitNanos(State now, Begins begins) {
@@ -339,7 +342,8 @@ final class GroupRestart {
         return switch (begins) {
             case IF_SHORT_LEASE -> guarantees.shortWaitNanos(readLeaseNanos);
             case IF_COMPLETE -> guarantees.completeWaitNanos(now.group().leaseNanos(), readLeaseNanos);
-            case NOT_YET, ALWAYS, AFTER_ROLLBACK -> guarantees.longWaitNanos(now.group().leaseNanos(), readLeaseNanos);
+            case NOT_YET, ALWAYS, AFTER_ROLLBACK ->
+                guarantees.longWaitNanos(now.group().leaseNanos(), readLeaseNanos);
         };
     }
 
@@ -411,7 +415,10 @@ final class GroupRestart {
         } else if (now == null || now.group().notice() == null) {
             return "";
         }
-        boolean isShort = trustsRows() && attempt.mayHaveShortLease(now) && tried == Begins.NOT_YET && !RestartAttempt.isRestored(now);
+        boolean isShort = trustsRows()
+                && attempt.mayHaveShortLease(now)
+                && tried == Begins.NOT_YET
+                && !RestartAttempt.isRestored(now);
         Begins begins =
                 isShort ? Begins.IF_SHORT_LEASE : RestartAttempt.isRestored(now) ? Begins.ALWAYS : steadyKind(now);
         long left = Math.max(0, presentWait().leftNanos(waitNanos(now, begins), environment.nanoTime()));

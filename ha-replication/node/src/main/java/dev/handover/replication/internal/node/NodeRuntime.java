@@ -61,8 +61,7 @@ public final class NodeRuntime implements ReplicaHost, SlownessMonitor.Host {
     private final Transport transport;
     private final ConfigurationStore configurationStore;
     private final Path directory;
-    private final GroupLines groupLines =
-            new GroupLines(() -> environment().nanoTime());
+    private final GroupLines groupLines = new GroupLines(() -> environment().nanoTime());
     private final EventBus events;
     private final JoinedReplicas replicas = new JoinedReplicas();
     private final NodeExtensions extensions = new NodeExtensions();

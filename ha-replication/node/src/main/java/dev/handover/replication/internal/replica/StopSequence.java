@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
  * part can begin earlier, while callers are still served. Belongs to the event loop.
  */
 public final class StopSequence {
-
     private enum Part {
         NOT_BEGUN,
         HAND_OVER,
@@ -83,8 +82,8 @@ public final class StopSequence {
         if (part == Part.NOT_BEGUN) {
             prepare();
             if (core.role().leads() && !core.isHandingOver() && !awaitsAnyHeir) {
-                String text = "stops; no other instance is ready to take over";
-                replica.node().groupLines().routine(replica.group(), replica.label(), text);
+                String line = replica.label() + " stops; no other instance is ready to take over";
+                replica.node().groupLines().routine(replica.group(), "stops", line);
             }
             enter(Part.HAND_OVER);
             advance();

@@ -116,6 +116,7 @@ public final class EventLog implements Consumer<HaEvent> {
     }
 
     private static void log(HaEvent event, Level level, String text) {
-        Loggers.log(level == Level.DEBUG ? GroupLines.STEPS : LOG, level, "[{} {}] {}", event.group(), event.node(), text);
+        Loggers.log(
+                level == Level.DEBUG ? GroupLines.STEPS : LOG, level, "[{} {}] {}", event.group(), event.node(), text);
     }
 }

@@ -31,7 +31,7 @@ final class LeaderLog {
         String other = leads ? successors(now) + " is ready to take over" : now.leader() + " leads";
         if (before != now.role() || !other.equals(last)) {
             String own = leads ? "leads in epoch " + now.epoch() : "is a FOLLOWER";
-            replica.node().groupLines().routine(replica.group(), replica.label(), own + "; " + other);
+            replica.node().groupLines().routine(replica.group(), other, replica.label() + " " + own + "; " + other);
         }
         last = other;
     }

@@ -241,7 +241,7 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
         for (ManagedLog log : led) {
             if (closes && !log.isSharedState()) { // the node transfers it when its leader tasks have ended
                 handOvers.add(prepared.thenRun(() -> logLeader(log)));
-            } else if (!isAlone(log)) { // a transfer would be refused and logged as a problem, which this is not
+            } else if (!isAlone(log)) { // else the transfer would be refused, and logged as a problem
                 handOvers.add(handOver(log));
             }
         }
@@ -311,12 +311,6 @@ public final class HandoverLifecycle implements SmartLifecycle, ApplicationListe
                 LOG.info("{} is not handed over before the stop: {}", log.group(), failure.getMessage());
             } else if (!result.transferred()) {
                 LOG.info("{} is not handed over before the stop: {}", log.group(), result.detail());
-            } else {
-                LOG.debug(
-                        "{} was handed over before the stop, with a pause of {} ms: {}",
-                        log.group(),
-                        result.pause().toMillis(),
-                        result.detail());
             }
             return result;
         });
