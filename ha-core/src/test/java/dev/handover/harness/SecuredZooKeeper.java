@@ -11,7 +11,7 @@ import java.util.List;
 
 /** A ZooKeeper process with the certificates, TLS and SASL account of the manual. It must be on the class path. */
 public final class SecuredZooKeeper implements AutoCloseable {
-    public static final String PAGE = "operations/zookeeper.md";
+    public static final String PAGE = "operations/zookeeper-security.md";
 
     /**
      * The first TLS connection of a JVM computes for almost a second, within a default time-out of 5 s. Load tests of

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real API server accepts the manifests of docs/operations/deploy.md as they stand. No controller or pod runs. */
+/** A real API server accepts the manifests of the pages on deployment as they stand. No controller or pod runs. */
 @Timeout(300)
 @Tag(Tier.EXTENDED)
 class KubernetesApiIT {
@@ -95,7 +95,7 @@ class KubernetesApiIT {
 
     private static List<String> manifests() throws IOException {
         return Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL)
-                .matcher(ProjectFiles.page("operations/deploy.md"))
+                .matcher(ProjectFiles.page("operations/deploy.md") + ProjectFiles.page("operations/fixed-hosts.md"))
                 .results()
                 .map(block -> block.group(1))
                 .toList();

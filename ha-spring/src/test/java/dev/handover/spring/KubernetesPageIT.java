@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The pods of docs/operations/deploy.md, as processes. Only addresses, ports and directories are replaced. */
+/** The pods of docs/operations/fixed-hosts.md, as processes. Only addresses, ports and directories are replaced. */
 @Timeout(300)
 @Tag(Tier.EXTENDED)
 class KubernetesPageIT {
@@ -82,7 +82,7 @@ class KubernetesPageIT {
 
     @Test
     void shouldCloseTheNodeAtSigterm() throws Exception {
-        String program = PageSource.block("operations/deploy.md", "java", "String pod");
+        String program = PageSource.block("operations/fixed-hosts.md", "java", "String pod");
         PageSource.compile(directory, "Application.java", PLAIN.formatted(local(program, 0)));
         try (Child pod = pod(0, voters().split(",", -1)[0]).start()) {
             pod.awaitLine("the pod runs");
@@ -94,7 +94,7 @@ class KubernetesPageIT {
     @Test
     void shouldStartVotersAndFurtherPodsWithTheSettingsForSpringBoot() throws Exception {
         Path classes = PageSource.compile(directory, "Application.java", SPRING);
-        String properties = PageSource.block("operations/deploy.md", "properties", "handover.node-id");
+        String properties = PageSource.block("operations/fixed-hosts.md", "properties", "handover.node-id");
         for (int number : new int[] {0, 3}) {
             Files.writeString(classes.resolve("application.properties"), local(properties, number));
             try (Child pod = pod(number, voters())
@@ -107,7 +107,7 @@ class KubernetesPageIT {
 
     private String voters() throws IOException {
         Matcher value = Pattern.compile("name: HANDOVER_VOTERS\\s+value: \"(.*)\"")
-                .matcher(ProjectFiles.page("operations/deploy.md"));
+                .matcher(ProjectFiles.page("operations/fixed-hosts.md"));
         assertThat(value.find()).isTrue();
         return value.group(1).replace("7101", String.valueOf(port));
     }

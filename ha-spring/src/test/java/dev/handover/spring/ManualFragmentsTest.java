@@ -75,7 +75,7 @@ class ManualFragmentsTest {
             new Reader("ArchivePageTest", "rules/archive.md", "import "),
             new Reader("ArchivePageTest", "operations/archive.md", "import "),
             new Reader("DisposableTlsPageTest", "operations/security.md", "@Bean\nTransport"),
-            new Reader("KubernetesPageIT", "operations/deploy.md", "String pod"),
+            new Reader("KubernetesPageIT", "operations/fixed-hosts.md", "String pod"),
             new Reader("JavaModulesIT", "operations/deploy.md", "module "),
             new Reader("RisksTest", "operations/prevention.md", CONTINUITY + "Continuity;\n" + CONTINUITY + "Risk;"),
             new Reader("RisksTest", "operations/prevention.md", "import dev.handover.Expiring"),

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A job runs with the properties of "TLS and a login" in docs/operations/zookeeper.md. */
+/** A job runs with the properties of "TLS and a login" in docs/operations/zookeeper-security.md. */
 @Timeout(300)
 @Tag(Tier.EXTENDED)
 class SecuredZooKeeperPageIT {

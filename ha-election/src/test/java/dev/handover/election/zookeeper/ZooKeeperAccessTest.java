@@ -470,7 +470,7 @@ class ZooKeeperAccessTest {
                 .retryPolicy(new RetryOneTime(100));
     }
 
-    /** The steps of docs/operations/zookeeper.md. */
+    /** The steps of docs/operations/zookeeper-security.md. */
     @Test
     void shouldCloseARunningClusterStepByStep() throws Exception {
         ZooKeeperAccess authenticatedOnly = ORDERS.withAcl("world:anyone:cdrwa");
@@ -494,7 +494,7 @@ class ZooKeeperAccessTest {
         }
     }
 
-    /** The steps of docs/operations/zookeeper.md. In each restart, instances use what the others have created. */
+    /** The steps of docs/operations/zookeeper-security.md. In each restart, instances use what the others have created. */
     @Test
     void shouldChangeThePasswordStepByStep() throws Exception {
         ZooKeeperAccess changed = ZooKeeperAccess.digest("orders", "changed");

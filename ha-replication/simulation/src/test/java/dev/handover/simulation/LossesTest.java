@@ -47,7 +47,7 @@ class LossesTest {
 
     @Test
     void shouldHaveAProcedureForEachRow() throws IOException {
-        List<String> rows = Stream.of(ProjectFiles.page("operations/losses.md").split("\n\n"))
+        List<String> rows = Stream.of(ProjectFiles.page("start/guarantees.md").split("\n\n"))
                 .filter(block -> block.startsWith("| if this happens"))
                 .flatMap(table -> table.lines().skip(2))
                 .toList();

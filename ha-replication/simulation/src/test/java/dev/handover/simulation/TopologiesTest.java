@@ -140,7 +140,7 @@ class TopologiesTest {
                         + row("ZooKeeper", Topology.Store.EXTERNAL, true)
                         + row("ZooKeeper", Topology.Store.EXTERNAL, false);
 
-        assertThat(ProjectFiles.page("operations/deploy.md")).contains("\n" + table + "\n");
+        assertThat(ProjectFiles.page("operations/fixed-hosts.md")).contains("\n" + table + "\n");
     }
 
     private static String row(String name, Topology.Store store, boolean disposable) {

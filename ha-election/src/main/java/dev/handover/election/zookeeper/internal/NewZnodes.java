@@ -77,7 +77,7 @@ public final class NewZnodes {
             LOG.warn(
                     "Every client of ZooKeeper may change {}, which is older than the login of this process. When all"
                             + " instances have their credentials, log in with zkCli.sh, and run 'setAcl -R {} {}'. See"
-                            + " docs/operations/zookeeper.md#protect-a-running-cluster",
+                            + " docs/operations/zookeeper-security.md#protect-a-running-cluster",
                     path,
                     path,
                     wanted.stream().map(AccessLists::format).collect(Collectors.joining(",")));

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** HAProxy of Debian before two nodes, with the configuration that docs/operations/deploy.md shows. */
+/** HAProxy of Debian before two nodes, with the configuration that docs/operations/fixed-hosts.md shows. */
 @Timeout(180)
 @Tag(Tier.EXTENDED)
 class FrontIT {
@@ -59,7 +59,7 @@ class FrontIT {
                 .start();
         int port = FreePort.next();
         int steadyPort = FreePort.next();
-        Matcher block = Pattern.compile("(?s)```haproxy\n(.*?)```").matcher(ProjectFiles.page("operations/deploy.md"));
+        Matcher block = Pattern.compile("(?s)```haproxy\n(.*?)```").matcher(ProjectFiles.page("operations/fixed-hosts.md"));
         assertThat(block.find()).isTrue();
         KvNode a = cluster.node("a");
         KvNode b = cluster.node("b");
