@@ -137,10 +137,10 @@ class AddressTest {
         for (String[] command : List.of(
                 ofPage(members, "transfer --group"),
                 ofPage(members, "drain b"),
-                ofPage("operations/proof.md", "drills stop --note"),
-                ofPage("operations/proof.md", "drills allow"),
-                ofPage("operations/proof.md", "proofs"),
-                ofPage("operations/proof.md", "evidence export"))) {
+                ofPage("operations/prevention.md", "drills stop --note"),
+                ofPage("operations/prevention.md", "drills allow"),
+                ofPage("operations/prevention.md", "proofs"),
+                ofPage("operations/prevention.md", "evidence export"))) {
             succeeded(Ran.with(variables, "", command));
         }
         assertThat(Ran.with(variables, "", ofPage(members, "member remove --group"))

@@ -45,8 +45,8 @@ class ManualShellLinesTest {
 
     @Test
     void shouldCreateASigningKeyAndItsPublicPart() throws IOException {
-        shell(line("proof.md", "openssl genpkey ")).succeed();
-        shell(line("proof.md", "openssl pkey ")).succeed();
+        shell(line("prevention.md", "openssl genpkey ")).succeed();
+        shell(line("prevention.md", "openssl pkey ")).succeed();
 
         assertThat(EvidenceKey.readPublic(directory.resolve("nodes.pem")))
                 .containsExactly(EvidenceKey.read(directory.resolve("node.pem")).publicKey());

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The nodes record every failover and every leadership transfer automatically, once for the whole cluster; see
- * {@code docs/operations/proof.md}. Any thread may call the methods.
+ * {@code docs/operations/prevention.md}. Any thread may call the methods.
  */
 public final class Continuity {
     /** Provides the records of a cluster. A node implements it. */

@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 
 /**
  * Runs drills: failures that are caused on purpose, to find out whether the application survives them. One drill runs
- * at a time in a cluster. Each is recorded before it begins and after it has ended. {@code docs/operations/proof.md}
- * lists when a drill is refused.
+ * at a time in a cluster. Each is recorded before it begins and after it has ended. {@code
+ * docs/operations/prevention.md} lists when a drill is refused.
  *
  * <p>Methods may be called from any thread and do not block. Each call has its own daemon thread, on which its future
  * completes.

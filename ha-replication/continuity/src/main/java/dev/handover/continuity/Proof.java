@@ -16,7 +16,13 @@ import org.jspecify.annotations.Nullable;
  *   <li>A failover begins with the old leader's last sign of life, or with the end of its connection if it was killed
  *       while idle. A leadership transfer begins when the new leader learns that it leads. Both end when a read is
  *       answered, or without a target when the new leader serves. If the live colour of a blue-green service has no
- *       instance then, a failover ends when an instance takes traffic again.
+ *       instance then, a failover ends when an instance takes traffic again, and is recorded only then. It counts as
+ *       not measured if the other colour restarts meanwhile, or if that instance needs more than 5 minutes to start.
+ *   <li>The loss of all disposable instances counts as a killed leader. It begins at the leader's last heartbeat in the
+ *       database, which is up to 5 s early, or in a restored backup. Without that row, it begins at the successor's
+ *       start.
+ *   <li>The interval of a job does not count. The timeline, the mean time to recovery and the budget of minutes use the
+ *       same measure.
  *   <li>With a target, a node reads up to 64 groups each second in turn. After it suspects a leader, it reads every
  *       three milliseconds until it gets an answer.
  *   <li>A rebuilt replica is measured from its first connection until it is in sync.
