@@ -50,7 +50,7 @@ class LostCommandTest {
     }
 
     private static String ofManual(int number, Path data) throws IOException {
-        return ProjectFiles.page("operations/monitor.md")
+        return ProjectFiles.page("operations/second-site.md")
                 .lines()
                 .filter(line -> line.startsWith("    ha-admin log lost"))
                 .map(line -> line.substring("    ha-admin ".length()).replace("/var/lib/orders", data.toString()))
