@@ -202,7 +202,7 @@ class AddressTest {
         String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
         source.setURL(url);
         HaNode a = join(node("a").database(source, "orders"));
-        String typed = example("ha-admin status --address").get(1).replaceFirst("jdbc:\\S+", url);
+        String typed = example("ha-admin status --database").get(0).replaceFirst("jdbc:\\S+", url);
 
         assertThat(succeeded(run(typed.substring("ha-admin ".length())))).contains(address(a));
         assertThat(failed(run("status --address " + address(a))))

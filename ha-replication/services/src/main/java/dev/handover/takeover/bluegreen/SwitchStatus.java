@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param colour colour of this instance
  * @param version version of this instance
  * @param live live colour; null while this instance has not seen the record
- * @param generation generation of the live colour, a fencing token for what only the live version may do; 0 if unknown
+ * @param generation generation of the live colour, a fencing token for what only the live version may do; 0 if unknown.
+ *     It jumps above all earlier ones shortly after each restart of all disposable instances
  * @param step present or final step of the last switch; null before the first
  * @param from live colour at the beginning of the last switch; null before the first
  * @param to colour that the last switch makes live; null before the first
