@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What remains of a node that has stopped or was killed: "Nodes that are gone" in docs/rules/upgrades.md. */
+/** What remains of a node that has stopped or was killed: "Nodes that are gone" in docs/operations/upgrades.md. */
 @Tag(Tier.SLOW)
 class GoneNodesTest {
 
