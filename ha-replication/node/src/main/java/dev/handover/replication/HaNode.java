@@ -57,12 +57,13 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Methods may be called from any thread. Six daemon threads serve all groups of a node: one each for the protocol,
- * disk writes, state machines and futures, writing snapshots, transferring snapshots, and event listeners. They do not
- * keep the process alive, so let {@code main} wait as long as the node is to serve ({@link #awaitClosed}). Two more
- * threads serve all nodes of the process: one watches for callbacks that block them ({@code
- * docs/rules/state-machines.md}), the other asks the configuration store every two seconds whether it answers. The
- * node owns its configuration store and its transport, and closes them.
+ * <p>Methods may be called from any thread. All groups of a node share its threads: one each for the protocol, disk
+ * writes, state machines, writing snapshots, transferring snapshots, and event listeners. Stages of futures run on
+ * further threads, and may block. {@code docs/rules/state-machines.md} has the rules for each kind of callback.
+ *
+ * <p>These are daemon threads, so let {@code main} wait as long as the node is to serve ({@link #awaitClosed}). Two
+ * more threads serve all nodes of the process: one watches for callbacks that block, the other asks the configuration
+ * store every two seconds whether it answers. The node owns its configuration store and its transport, and closes them.
  */
 public final class HaNode implements AutoCloseable, Continuity.Source {
     private final NodeRuntime runtime;
@@ -103,7 +104,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      * replicated data.
      *
      * <p>Each write is stored in the database before it is acknowledged, and the next instance continues from there
-     * when all have ended or were killed. See {@code docs/operations/losses.md}.
+     * when all have ended or were killed. See {@code docs/start/guarantees.md}.
      */
     public static Builder builder() {
         return new Builder(null);
@@ -351,11 +352,10 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
     }
 
     /**
-     * Sets the nodes that should lead the group before all others, regardless of priorities and zones (R23), which
-     * decide among them. {@code BlueGreen} uses it for the live colour. Like a
-     * priority, it is a preference: it lets other nodes wait, or causes a transfer. It is in effect until another set
-     * is given (an empty one for none) or the node ends. Call it with the same set on every node, because each node
-     * acts on its own.
+     * Sets the nodes that should lead the group before all others. Priorities and zones only decide among them. {@code
+     * BlueGreen} uses it for the live colour. Like a priority, it is a preference: it lets other nodes wait, or causes
+     * a transfer. It is in effect until another set is given (an empty one for none) or the node ends. Call it with the
+     * same set on every node, because each node acts on its own.
      *
      * @throws IllegalStateException if this node has not joined the group
      */
@@ -377,7 +377,7 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
 
     /**
      * Lets other nodes lead instead of this one, which continues to follow, acknowledge and answer. All nodes rank it
-     * after those that are not {@linkplain #favour favoured} (R23). It still leads a group that no other in-sync
+     * after those that are not {@linkplain #favour favoured}. It still leads a group that no other in-sync
      * replica can lead. Its present groups are transferred four at a time, each when another replica has been in sync
      * for ten times {@link Builder#failureTimeout} (see {@link Builder#transferToPreferred}). To transfer a group
      * immediately, call {@link ReplicatedLog#transferTo}. To learn when no group is left, use {@link #drain(Duration)}.
@@ -475,7 +475,9 @@ public final class HaNode implements AutoCloseable, Continuity.Source {
      * in-sync copy of a group, unlike {@link #stop}. All futures complete, and no thread remains. Closing twice has no
      * effect. On one of the node's own threads (in a state machine or a listener) it begins the closing and returns.
      *
-     * <p>Before those times, the run of a scheduled job has the {@link Builder#jobGracePeriod}, by default 20 s.
+     * <p>Before those times, the run of a scheduled job has the {@link Builder#jobGracePeriod}, by default 20 s. With
+     * {@linkplain Builder#replicas standbys}, a leader waits up to ten times the drain time-out if its only successor
+     * is still catching up. So does a disposable follower while the database is away.
      *
      * <p>If a run or a leader task has not returned by then, this method still returns. The node keeps its port, its
      * data directory, its store and that election on daemon threads, so that no other instance begins the same work.

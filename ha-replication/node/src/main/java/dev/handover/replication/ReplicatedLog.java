@@ -40,6 +40,8 @@ import java.util.function.Supplier;
  * <p>Further rules for callbacks:
  *
  * <ul>
+ *   <li>While over 512 futures lag by more than a second, further calls of the threads that they belong to fail with
+ *       an {@link dev.handover.OverloadedException}.
  *   <li>A command continues even if waiting for its future was refused.
  *   <li>Other blocking, such as a lock or {@code CompletableFuture.allOf(...).join()}, cannot be refused.
  *   <li>Listeners of the status, of events, of {@code BlueGreen} and of {@code Partitions} share the node's event
@@ -61,7 +63,8 @@ public interface ReplicatedLog extends AutoCloseable {
      * @param command at most {@link HaNode.Builder#maxCommandBytes}; copied before the method returns, so the caller
      *     may reuse the array
      * @return completes with the answer of the state machine when the command is durable on the in-sync replicas,
-     *     except for a {@linkplain HaNode.Builder#spare spare} one, and applied by the leader
+     *     except for a {@linkplain HaNode.Builder#spare spare} one, and the leader has applied it and {@linkplain
+     *     StateMachine#recordsOutcomes recorded its outcome}
      * @throws IllegalArgumentException if the command is too long
      */
     CompletableFuture<byte[]> submit(byte[] command);

@@ -17,6 +17,9 @@ import org.slf4j.Logger;
  * Removes the oldest stamps of all caches before the cache of stamps is full. A full one would also drop the anchors of
  * {@code KeyIndex}, so that the evictions of one cache would empty the others. Any thread.
  *
+ * <p>About the last 7,000 evictions and puts have a stamp, so that a delayed put cannot undo them. The oldest 1,700 are
+ * removed together, and delayed puts of that moment are dropped.
+ *
  * <p>An anchor shows that no later stamp of a preview is missing. So it is removed together with such a stamp.
  */
 final class StampTrimmer {

@@ -146,6 +146,18 @@ public final class JacksonCodec<T> implements Codec<T> {
      * of a list or set keeps them if it is the same instance, or the only one with its unchanged content. They end with
      * an object that is only removed. In all other cases, the encoder throws an {@link IllegalArgumentException} that
      * names them.
+     *
+     * <ul>
+     *   <li>A shared map calls this in {@code compute}, {@code merge}, {@code computeIfPresent}, {@code replaceAll} and
+     *       {@code replace} with an expected value. A transaction calls it for a {@code put} after {@code get}, or with
+     *       {@code ifEquals} on the same codec, but not after its {@code remove}. With {@code replace} and {@code
+     *       ifEquals}, pass on the objects of the expected value.
+     *   <li>One call cannot remove an object with such fields and add a new one, which may be its changed copy.
+     *   <li>Such fields cannot be kept beside {@code @JsonUnwrapped}, in a class with its own deserializer, or in a
+     *       binary format.
+     *   <li>A renamed field is not kept. If the newer release reads the old name with {@code @JsonAlias}, it gets what
+     *       the older release wrote under that name, even null.
+     * </ul>
      */
     @Override
     public Revision<T> revise(byte[] bytes, @Nullable T expected) {
