@@ -129,7 +129,7 @@ groups:
           severity: critical
         annotations:
           summary: "acknowledged writes may be lost, as {{ $labels.node }} reports"
-          remedy: "ha-admin proofs names the group and the time of its state. Check the writes after that time. See docs/operations/losses.md"
+          remedy: "ha-admin proofs names the group and the time of its state. Check the writes after that time. See docs/start/guarantees.md"
       - alert: HandoverVotersLost
         expr: min by (cluster, namespace, job) (2 * handover_voters_missing_voters - handover_voters) > 0
         for: 2m
@@ -257,7 +257,7 @@ groups:
           severity: warning
         annotations:
           summary: "the last proof of surviving '{{ $labels.failure }}' is too old (90 days, or handover.continuity.max-proof-age), or missed its target"
-          remedy: "Run a drill, or find out what took so long. See docs/operations/proof.md#drills"
+          remedy: "Run a drill, or find out what took so long. See docs/operations/prevention.md#drills"
       - alert: HandoverSiteBehind
         expr: max by (cluster, namespace, job, group) (handover_site_leads >= 0) unless max by (cluster, namespace, job, group) (handover_site_age_seconds <= 60)
         for: 1m

@@ -437,9 +437,8 @@ public sealed interface HaEvent {
     }
 
     /**
-     * The configuration store has stopped answering, or answers again. Meanwhile writes continue as long as all in-sync
-     * replicas run, and failovers wait. A
-     * node reports it within five seconds, for each of its groups.
+     * The configuration store has stopped answering, or answers again. Meanwhile failovers wait, and so do the writes
+     * of disposable instances. A node reports it within five seconds, for each of its groups.
      */
     record Coordination(Instant at, NodeId node, GroupId group, boolean reachable, String detail) implements HaEvent {}
 

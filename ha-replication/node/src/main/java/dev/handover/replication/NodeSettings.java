@@ -526,7 +526,7 @@ abstract class NodeSettings {
      *
      * <p>With false, a write waits only for the memory of the in-sync instances, unless that is just one. <b>A kill of
      * all instances then loses about 2 s of writes.</b> The value has an effect on the node that leads, so use the same
-     * one on all nodes. It can be changed with a rolling restart. See {@code docs/operations/losses.md}.
+     * one on all nodes. It can be changed with a rolling restart. See {@code docs/start/guarantees.md}.
      */
     public HaNode.Builder writeThrough(boolean value) {
         persistence.writesAllThrough = value;

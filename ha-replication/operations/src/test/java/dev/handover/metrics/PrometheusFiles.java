@@ -196,8 +196,7 @@ final class PrometheusFiles {
                 new Alert(
                         "HandoverStoreUnreachable",
                         "A node does not reach the configuration store, or is refused by it. No failover is "
-                                + "possible, but a group writes while its leader and the followers that it waits "
-                                + "for run.",
+                                + "possible, and writes of disposable instances fail.",
                         name(HandoverMeter.STORE_REACHABLE) + " == 0",
                         "10s",
                         "warning",
@@ -225,7 +224,7 @@ final class PrometheusFiles {
                         "critical",
                         "acknowledged writes may be lost, as {{ $labels.node }} reports",
                         "ha-admin proofs names the group and the time of its state. Check the writes after that time. "
-                                + "See docs/operations/losses.md"),
+                                + "See docs/start/guarantees.md"),
                 new Alert(
                         "HandoverVotersLost",
                         "Most voters are missing. No failover is possible, but a group writes while its leader "
@@ -391,7 +390,7 @@ final class PrometheusFiles {
                         "warning",
                         "the last proof of surviving '{{ $labels.failure }}' is too old (90 days, or "
                                 + "handover.continuity.max-proof-age), or missed its target",
-                        "Run a drill, or find out what took so long. See docs/operations/proof.md#drills"),
+                        "Run a drill, or find out what took so long. See docs/operations/prevention.md#drills"),
                 new Alert(
                         "HandoverSiteBehind",
                         "The following site's copy is more than a minute old, or its age is not known.", // also if the

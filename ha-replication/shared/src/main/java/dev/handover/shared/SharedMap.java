@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A map that all instances share. Changes block until they are replicated: to disks, or on disposable nodes to the
- * other instances or the database. {@code docs/operations/losses.md} says what each failure loses.
+ * other instances or the database. {@code docs/start/guarantees.md} says what each failure loses.
  *
  * <p>Every method throws a {@link dev.handover.HandoverException} if it fails, and its {@code retry()} says whether the
  * call may be repeated: after an {@link dev.handover.OutcomeUnknownException}, {@link #put} and {@link #remove} can be,

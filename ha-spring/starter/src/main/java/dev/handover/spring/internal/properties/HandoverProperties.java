@@ -64,7 +64,7 @@ import org.springframework.util.unit.DataSize;
  * @param minInSync Least number of in-sync replicas; with fewer, writes are refused. The value of an existing group is
  *     raised to it, but never lowered. Default: 1.
  * @param spare Number of in-sync replicas that a write does not wait for, in groups of three and more: 0 or 1. See
- *     docs/operations/deploy.md#a-slow-or-failed-follower. Disposable instances always have 0. Default: 1.
+ *     docs/operations/fixed-hosts.md#a-slow-or-failed-follower. Disposable instances always have 0. Default: 1.
  * @param replicas Number of in-sync replicas of each group. The other instances stand by. See
  *     docs/operations/upgrades.md#standbys. Default: no limit, but 3 for instances without a data directory.
  * @param enabled Whether Handover is switched on.
@@ -129,8 +129,8 @@ import org.springframework.util.unit.DataSize;
  * @param recordFailovers Whether this node records the failovers of its groups, as proof of what the application
  *     survives. Default: true.
  * @param continuity Targets for failovers, and the key that signs their records. A target is the longest interruption
- *     that a failure may cause. Use the same targets on all nodes. See docs/operations/proof.md#targets.
- * @param drills A drill is a failover that is caused on purpose. See docs/operations/proof.md#drills.
+ *     that a failure may cause. Use the same targets on all nodes. See docs/operations/prevention.md#targets.
+ * @param drills A drill is a failover that is caused on purpose. See docs/operations/prevention.md#drills.
  * @param snapshotSize Size of the log after which a snapshot is taken, for each group. About the size of the state is a
  *     good value. Default: 64MB on disposable instances, otherwise 256MB.
  * @param snapshotInterval Time after which a snapshot is taken even after few changes. Default: 1h.
@@ -797,8 +797,8 @@ public record HandoverProperties(
      * TLS between the nodes.
      *
      * @param bundle Name of the SSL bundle with this node's key and certificate, and the authorities of the other
-     *     nodes. The certificate names the node; disposable instances share one. Use TLS on all nodes or on none.
-     *     Default: no TLS.
+     *     nodes. The certificate names the node; disposable instances share one. Set it on all nodes or on none.
+     *     Default: TLS with keys that the nodes make.
      */
     public record Ssl(@Nullable String bundle) {
         public Ssl {
