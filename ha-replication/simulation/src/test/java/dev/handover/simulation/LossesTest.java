@@ -33,7 +33,7 @@ class LossesTest {
         DISK_LOST("even with its disk | nothing", BadDisk::new),
         DISKS_KEPT("keep their disks | nothing", FullRestart::new),
         DISKS_OF_MOST_LOST("with their disks | perhaps the last writes", LostVoters::new),
-        DISKS_OF_ALL_LOST("(archive.md) | about 2 s of writes", ArchiveRestore::new),
+        DISKS_OF_ALL_LOST("archive.md) | about 2 s of writes", ArchiveRestore::new),
         DISKS_OF_SITE_LOST("takes over | what was not copied yet", SiteTakeOver::new);
 
         private final String text;
