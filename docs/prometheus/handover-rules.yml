@@ -129,7 +129,7 @@ groups:
           severity: critical
         annotations:
           summary: "acknowledged writes may be lost, as {{ $labels.node }} reports"
-          remedy: "ha-admin proofs names the group and the time of its state. Check the writes after that time. See docs/start/guarantees.md"
+          remedy: "ha-admin proofs names the group and the time of its state. Check the writes after that time. See docs/start/guarantees.md#what-a-failure-loses"
       - alert: HandoverVotersLost
         expr: min by (cluster, namespace, job) (2 * handover_voters_missing_voters - handover_voters) > 0
         for: 2m

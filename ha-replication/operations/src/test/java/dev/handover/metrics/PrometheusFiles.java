@@ -224,7 +224,7 @@ final class PrometheusFiles {
                         "critical",
                         "acknowledged writes may be lost, as {{ $labels.node }} reports",
                         "ha-admin proofs names the group and the time of its state. Check the writes after that time. "
-                                + "See docs/start/guarantees.md"),
+                                + "See docs/start/guarantees.md#what-a-failure-loses"),
                 new Alert(
                         "HandoverVotersLost",
                         "Most voters are missing. No failover is possible, but a group writes while its leader "
