@@ -65,6 +65,12 @@
       <version>1.1.10.5</version>
       <scope>runtime</scope>
     </dependency>
+    <!-- Named here, so that Maven takes Handover's version and not ZooKeeper's, in whatever order an application lists its libraries. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- ZooKeeper's client and server on Netty, which TLS needs, ask whether there is epoll; its classes are enough to hear that there is none -->
     <dependency>
       <groupId>io.netty</groupId>
