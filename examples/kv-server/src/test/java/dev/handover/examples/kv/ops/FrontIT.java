@@ -59,7 +59,8 @@ class FrontIT {
                 .start();
         int port = FreePort.next();
         int steadyPort = FreePort.next();
-        Matcher block = Pattern.compile("(?s)```haproxy\n(.*?)```").matcher(ProjectFiles.page("operations/fixed-hosts.md"));
+        Matcher block =
+                Pattern.compile("(?s)```haproxy\n(.*?)```").matcher(ProjectFiles.page("operations/fixed-hosts.md"));
         assertThat(block.find()).isTrue();
         KvNode a = cluster.node("a");
         KvNode b = cluster.node("b");

@@ -390,14 +390,20 @@ final class RestartAttempt implements Restarter {
 
     /** @param reached the end of the entries that were written through, if this replica has them all */
     private void begin(
-            State seen, Configuration known, Archived archived, Instant since, @Nullable Mark reached, boolean isRolledBack)
+            State seen,
+            Configuration known,
+            Archived archived,
+            Instant since,
+            @Nullable Mark reached,
+            boolean isRolledBack)
             throws IOException {
         DisposableGroup group = seen.group();
         long committed = replica.board().commitIndex();
         long index = reached == null ? committed : Math.max(committed, reached.index());
         boolean seemsComplete = reached != null || group.isClosed() && index >= group.closedIndex();
         long lostEpoch = seemsComplete ? lostEpochOutside(known, index) : 0;
-        boolean isComplete = seemsComplete && lostEpoch == 0 && !isRolledBack; // D9: no index is used twice in one history
+        boolean isComplete =
+                seemsComplete && lostEpoch == 0 && !isRolledBack; // D9: no index is used twice in one history
         boolean isReopened = isComplete && reached == null;
         if (!isComplete || isReopened) {
             ArchiveFeed.await(environment, SkippedEntries.forgetAfter(store, replica.group(), known, index));
