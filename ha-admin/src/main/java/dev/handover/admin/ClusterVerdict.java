@@ -19,6 +19,7 @@ import dev.handover.ops.OpsVerdict.State;
 import dev.handover.ops.internal.verdict.Finding;
 import dev.handover.ops.internal.verdict.Finding.Kind;
 import dev.handover.ops.internal.verdict.FindingsPart;
+import dev.handover.ops.internal.verdict.HostNames;
 import dev.handover.ops.internal.verdict.Observation;
 import dev.handover.ops.internal.verdict.ReplicaReport;
 import dev.handover.ops.internal.verdict.Verdicts;
@@ -34,6 +35,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the answers of the nodes to the rules that also form the verdict of the operations page. */
@@ -146,12 +148,15 @@ final class ClusterVerdict {
                 store.voterStatus().orElse(null),
                 read == null ? store.adminOptions() : read.adminOptions(),
                 "");
-        // The answers are newer than the profiles, but have nothing of the application.
+        // The answers are newer than the profiles, but have nothing of the application, of leases or of lost instances.
         facts.profiles().values().stream()
                 .filter(Profile::running)
                 .flatMap(profile ->
                         service.findings().getOrDefault(profile.node(), FindingsPart.decode(profile)).stream())
-                .filter(finding -> finding.kind() == Kind.CRITICAL || finding.kind() == Kind.WARNING)
+                .filter(finding -> finding.kind() == Kind.CRITICAL
+                        || finding.kind() == Kind.WARNING
+                        || finding.kind().isLive()
+                        || (finding.kind() == Kind.MISSING && facts.isDisposable(finding.node())))
                 .forEach(findings::add);
         for (BreakerSwitch one : service.switches()) { // a node without an operations page reports no findings
             GuardCommands.obeying(one, facts.profiles().values())
@@ -163,6 +168,7 @@ final class ClusterVerdict {
             blindSpots.add(Verdicts.withoutGroups());
         }
         silent.keySet().removeAll(ended);
+        Function<NodeId, String> hosts = HostNames.of(facts.profiles().values(), Map.of(), Map.of());
         return Verdicts.of(new Observation(
                 null,
                 facts,
@@ -174,6 +180,9 @@ final class ClusterVerdict {
                 blindSpots,
                 Set.of(),
                 service.jobs(),
+                Set.of(),
+                node -> ServiceState.hosts(service.overview()).getOrDefault(node.value(), hosts.apply(node)),
+                store.description(),
                 isDisposable));
     }
 }

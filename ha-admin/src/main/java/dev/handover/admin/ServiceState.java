@@ -68,11 +68,19 @@ record ServiceState(
                 ask(nodes, node, Questions.OVERVIEW).ifPresent(rows::addAll);
             }
         }
-        Map<String, String> hosts = new TreeMap<>();
-        Row.select(rows, "instances").forEach(row -> hosts.put(row.text("node"), row.text("host")));
+        Map<String, String> hosts = hosts(rows);
         rows.addAll(overview);
         rows.addAll(JobRows.of(jobs, node -> hosts.getOrDefault(node.value(), node.value())));
         return new ServiceState(jobs, removedGroups, found, Changes.ordered(rows), switches, problem);
+    }
+
+    /** Returns the hosts of the nodes that run or have run, by their ids. */
+    static Map<String, String> hosts(List<Row> overview) {
+        Map<String, String> hosts = new TreeMap<>();
+        for (String table : List.of("hosts", "instances")) {
+            Row.select(overview, table).forEach(row -> hosts.put(row.text("node"), row.text("host")));
+        }
+        return hosts;
     }
 
     /** Returns nothing for a node without a page. The verdict then uses its profile. */

@@ -1,7 +1,9 @@
 package dev.handover.admin;
 
 import dev.handover.ops.OpsVerdict;
-import dev.handover.ops.internal.verdict.Verdicts;
+import dev.handover.ops.OpsVerdict.Problem;
+import dev.handover.ops.OpsVerdict.State;
+import dev.handover.ops.internal.verdict.Words;
 import dev.handover.replication.internal.values.VotersAwayException;
 import dev.handover.replication.recovery.internal.RecoverLine;
 import java.io.IOException;
@@ -21,20 +23,45 @@ final class Unreached {
     static OpsVerdict verdict(Arguments arguments, IOException failure) {
         if (failure.getCause() instanceof VotersAwayException away) {
             String command = recover(arguments, away);
+            String detail = "No failover is possible. The error message has the reason for each voter.";
+            String remedy = "If they can return with their data, start them, and restart no other node until then.";
             return away.connected().isEmpty()
-                    ? Verdicts.withoutNodes("", command)
-                    : Verdicts.withoutMostVoters(command);
-        } else if (arguments.has(Database.OPTION)) {
-            return Verdicts.withoutDatabase(ANY_NODE + options(arguments));
+                    ? withoutNodes("", command)
+                    : blind("Most voters are missing", detail, remedy, Words.ifLost("their data", command), command);
+        } else if (arguments.has(Database.OPTION)) { // the tool cannot know whether the instances are disposable
+            return withoutStore(
+                    "the database",
+                    "Start the database, or restore the network to it. If it runs, check this user's rights. ",
+                    "Disposable instances have their own recovery in docs/operations/runbook.md. With data directories: "
+                            + Words.ifLost("its data"),
+                    ANY_NODE + options(arguments));
         } else if (arguments.has(ZOOKEEPER)) {
-            return Verdicts.withoutStore(ANY_NODE + options(arguments));
+            return withoutStore("ZooKeeper", "", Words.ifLost("its data"), ANY_NODE + options(arguments));
         } else if (!arguments.has(VOTERS) && failure.getCause() instanceof ConnectException) {
-            return Verdicts.withoutNodes(
+            return withoutNodes(
                     "Only " + arguments.get(Locator.OPTION) + " was asked, so the store is not known. Below, give"
                             + " --voters, --database or --zookeeper as in the settings of the nodes.",
                     ANY_NODE + " --voters NODE=HOST:PORT,..." + options(arguments));
         }
-        return Verdicts.withoutStore("");
+        return withoutStore(arguments.has(VOTERS) ? "the voters" : "the cluster", "", "", "");
+    }
+
+    private static OpsVerdict withoutStore(String store, String firstRemedy, String purpose, String recover) {
+        String detail = "So no node is found. The operations page of a node that runs knows more.";
+        String remedy = "The error message has the reason. While the store can return, restart no node.";
+        return blind("ha-admin does not reach " + store, detail, firstRemedy + remedy, purpose, recover);
+    }
+
+    private static OpsVerdict withoutNodes(String detail, String recover) {
+        String remedy = "Start the nodes. If they run, check the addresses, the network and the secret;"
+                + " the error message has the reason.";
+        String purpose = "Only if they refuse to start, or their data is lost for good, " + Words.RUN_RECOVER;
+        return blind("No node answers", detail, remedy, purpose, recover);
+    }
+
+    private static OpsVerdict blind(String title, String detail, String remedy, String purpose, String command) {
+        Problem problem = new Problem(State.UNKNOWN, title, detail, remedy, purpose, command);
+        return new OpsVerdict("No group is known to serve.", List.of(problem), List.of());
     }
 
     /** Returns the command line of a recovery without the voters that do not answer, unless none does. */

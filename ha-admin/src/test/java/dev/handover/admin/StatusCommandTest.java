@@ -163,7 +163,7 @@ class StatusCommandTest {
                 Ran behind = status("--group", "g", "--json");
                 assertThat(problems(behind)).anySatisfy(problem -> assertThat(problem)
                         .contains("ZooKeeper is behind its nodes: it says epoch " + old.epoch() + ", node "));
-                assertThat(status().out()).contains("critical: The configuration store is behind its nodes");
+                assertThat(status().out()).contains("critical: ZooKeeper is behind the nodes");
                 assertThat(behind.code()).isEqualTo(Admin.PROBLEMS);
             }
         }
@@ -187,8 +187,7 @@ class StatusCommandTest {
         zooKeeper.close();
         Ran away = Ran.command("", "status", "--zookeeper", connectString);
         assertThat(away.code()).isEqualTo(Admin.FAILED);
-        assertThat(away.out())
-                .startsWith("Unknown. ha-admin does not reach the configuration store. No group is known to serve.");
+        assertThat(away.out()).startsWith("Unknown. ha-admin does not reach ZooKeeper. No group is known to serve.");
         assertThat(away.err())
                 .contains("ZooKeeper did not answer", "a group commits only while its leader and the followers");
     }

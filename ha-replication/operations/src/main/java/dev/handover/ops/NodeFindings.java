@@ -1,11 +1,13 @@
 package dev.handover.ops;
 
+import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.Redundancy;
 import dev.handover.Role;
 import dev.handover.archive.ArchiveStatus;
 import dev.handover.breakers.internal.BreakerSwitches;
 import dev.handover.continuity.Dependency;
+import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.internal.ChangeKind;
 import dev.handover.ops.internal.verdict.Finding;
 import dev.handover.ops.internal.verdict.Finding.Kind;
@@ -13,17 +15,21 @@ import dev.handover.ops.internal.verdict.ReplicaReport;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.SiteStatus;
+import dev.handover.replication.StoreStatus;
 import dev.handover.replication.internal.colours.ReleaseView;
+import dev.handover.replication.internal.status.Reserves;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Collects what is wrong on this node: with its replicas, its dependencies and the items of its page. */
 final class NodeFindings {
     private final HaNode node;
+    private final List<ReleaseView> views;
     private final List<Finding> found = new ArrayList<>();
 
     /** Names of the dependencies that have a finding. Their guards, endpoints and elections would repeat it. */
@@ -31,13 +37,16 @@ final class NodeFindings {
 
     private NodeFindings(HaNode node) {
         this.node = node;
+        views = node.internals().colours().views();
     }
 
     /** @param items those that are not derived from the groups, the dependencies or the records of the cluster */
     static List<Finding> of(HaNode node, List<OpsItem> items, List<OpsElection> elections) {
         NodeFindings all = new NodeFindings(node);
         for (GroupId group : node.groups()) {
-            node.status(group).ifPresent(status -> all.replica(group, status));
+            node.status(group).ifPresent(status -> node.internals()
+                    .reserves(group)
+                    .ifPresent(reserves -> all.replica(group, status, reserves)));
         }
         new TreeSet<>(node.storeStatus().rolledBack())
                 .forEach(group -> all.found.add(new Finding(Kind.STORE_BEHIND, node.id(), group.value(), "")));
@@ -46,8 +55,39 @@ final class NodeFindings {
         items.stream().filter(item -> item.level() != OpsLevel.OK).forEach(all::item);
         elections.forEach(all::election);
         BreakerSwitches.of(node).current().forEach(one -> all.found.add(Finding.switched(node.id(), one)));
-        node.internals().colours().views().forEach(view -> view.instances().forEach(all::finishing));
+        all.views.forEach(all::service);
         return all.found;
+    }
+
+    private void service(ReleaseView view) {
+        view.instances().forEach(this::finishing);
+        String name = view.service();
+        ReleaseView.Condition now = view.condition();
+        SwitchStep step =
+                view.last() == null ? SwitchStep.COMMITTED : view.last().step();
+        if (!now.outage().isEmpty()) {
+            String other = view.colour().equals(view.live()) ? "" : view.colour();
+            found.add(new Finding(Kind.NO_TRAFFIC, node.id(), name, now.outage(), other));
+        } else if (now.serving() == 0) {
+            found.add(new Finding(Kind.TRAFFIC_UNSURE, node.id(), name, ""));
+        } else if (!now.standIn().isEmpty()) {
+            String remedy = "Start the wanted version, or choose 'keep'.";
+            add(OpsLevel.WARN, "A version stands in for the wanted one of service " + name, now.standIn(), remedy);
+        } else if (step == SwitchStep.ROLL_BACK) {
+            String remedy = "Wait until it has ended. The timeline has the reason.";
+            add(OpsLevel.WARN, "The switch of service " + name + " is being rolled back", "", remedy);
+        } else if (step.isLast() && !now.regression().isEmpty()) {
+            String remedy = "Release a fix, or go back with 'ha-admin switch --service " + name + " --back'.";
+            add(OpsLevel.WARN, "The release of service " + name + " is worse", now.regression(), remedy);
+        }
+        if (step.isLast() && now.serving() == 1 && !now.obstacle().isEmpty() && !view.hasThirdColour()) {
+            add(
+                    view.isRejected() ? OpsLevel.BAD : OpsLevel.WARN,
+                    "One failure stops service " + name,
+                    "Only one instance of " + view.live() + " serves. Colour " + view.colour()
+                            + " does not stand in, because " + now.obstacle(),
+                    "Start another instance of " + view.live() + ".");
+        }
     }
 
     private void finishing(ReleaseView.Running instance) {
@@ -58,7 +98,7 @@ final class NodeFindings {
         }
     }
 
-    private void replica(GroupId group, GroupStatus status) {
+    private void replica(GroupId group, GroupStatus status, Reserves reserves) {
         Redundancy redundancy = status.redundancy();
         SiteStatus site = node.siteStatus(group).orElse(null);
         boolean isLed = OpsSites.follows(node, group)
@@ -72,16 +112,47 @@ final class NodeFindings {
                         Objects.toString(status.fault(), ""),
                         Objects.toString(status.stalled(), ""),
                         isLed ? null : Objects.toString(status.leaderless(), ""),
-                        redundancy == null ? List.of() : redundancy.missing(),
+                        redundancy == null
+                                ? List.of()
+                                : Stream.concat(redundancy.missing().stream(), reserves.lost().stream())
+                                        .toList(),
                         redundancy != null && redundancy.level() != Redundancy.Level.FULL,
                         site == null ? "" : site.state().id(),
                         site != null && site.otherLeader() != null,
                         site == null || site.isCurrent() ? "" : site.detail())
                 .findings());
+        Configuration known = status.configuration();
+        if (known != null
+                && !views.isEmpty()
+                && !node.internals().colours().isOwnElection(group)
+                && views.stream().allMatch(view -> view.holdsJobsBack(known))) {
+            found.add(new Finding(Kind.JOBS_WAIT, node.id(), group.value(), "", "", status.epoch(), 0));
+        }
+        if (status.role() == Role.LEADER) {
+            limits(group, status, reserves);
+        }
         node.archiveStatus(group)
                 .map(ArchiveStatus::shared)
                 .filter(shared -> !shared.isEmpty())
                 .ifPresent(shared -> found.add(Finding.sharedArchive(node.id(), shared)));
+    }
+
+    private void limits(GroupId group, GroupStatus status, Reserves reserves) {
+        StoreStatus store = node.storeStatus();
+        boolean isAway = !store.reachable() || store.refused().containsKey(group);
+        if (node.internals().refusesOnlyCommands(group)
+                || (isAway && reserves.writesToStore() && status.stalled() == null)) {
+            found.add(new Finding(Kind.NO_WRITES, node.id(), group.value(), "", "", status.epoch(), 0));
+        }
+        if (isAway && reserves.leaseLeft() != null) {
+            long until = node.internals()
+                    .environment()
+                    .now()
+                    .plus(reserves.leaseLeft())
+                    .toEpochMilli();
+            found.add(
+                    new Finding(Kind.LEASE_ENDS, node.id(), group.value(), store.detail(), "", status.epoch(), until));
+        }
     }
 
     /** Callers only wait for a moment in a transfer. The replica itself reports one that does not end. */
@@ -132,33 +203,6 @@ final class NodeFindings {
                         "Bring the receiver back. The leader's log says why its sender fails.");
             case "error budgets" ->
                 add(level, "Error budget " + name + " is " + item.state(), "", "Look at the incidents.");
-            case "services" -> {
-                if (item.state().equals("nothing is live")) {
-                    add(
-                            level,
-                            "The live colour of service " + name + " is gone",
-                            "No instance of it can serve.",
-                            "Start one, or switch to another colour.");
-                } else if (item.state().endsWith(OpsBlueGreen.STANDS_IN)) {
-                    add(
-                            level,
-                            "A version stands in for the wanted one of service " + name,
-                            item.detail().lines().findFirst().orElse(""),
-                            "Start the wanted version, or choose 'keep'.");
-                } else if (item.state().endsWith(OpsBlueGreen.IS_WORSE)) {
-                    add(
-                            level,
-                            "The release of service " + name + " is worse",
-                            item.detail().replace("\n", ". "),
-                            "Release a fix, or go back with 'ha-admin switch --service " + name + " --back'.");
-                } else {
-                    add(
-                            level,
-                            "The switch of service " + name + " is being rolled back",
-                            "",
-                            "Wait until it has ended. The timeline has the reason.");
-                }
-            }
             case "drills" -> {
                 if (!item.state().equals("stopped")) { // that is in the records of the cluster
                     add(level, "A drill was not passed", "", "Find the cause. Then run 'ha-admin drills acknowledge'.");
@@ -191,7 +235,6 @@ final class NodeFindings {
     }
 
     private void add(OpsLevel level, String title, String detail, String remedy) {
-        found.add(
-                new Finding(level == OpsLevel.BAD ? Kind.CRITICAL : Kind.WARNING, node.id(), title, detail, remedy, 0));
+        found.add(new Finding(level == OpsLevel.BAD ? Kind.CRITICAL : Kind.WARNING, node.id(), title, detail, remedy));
     }
 }

@@ -18,12 +18,14 @@ import dev.handover.ops.OpsVerdict.State;
 import dev.handover.ops.internal.verdict.Finding;
 import dev.handover.ops.internal.verdict.Finding.Kind;
 import dev.handover.ops.internal.verdict.FindingsPart;
+import dev.handover.ops.internal.verdict.HostNames;
 import dev.handover.ops.internal.verdict.Observation;
 import dev.handover.ops.internal.verdict.Verdicts;
 import dev.handover.ops.internal.verdict.Words;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.StoreStatus;
+import dev.handover.replication.internal.status.Reserves;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -37,6 +39,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,6 +106,7 @@ final class NodeVerdict implements AutoCloseable {
         String text = FindingsPart.encode(seen.keySet().stream()
                 .filter(before::containsKey)
                 .map(seen::get)
+                .filter(finding -> !finding.kind().isLive())
                 .toList());
         if (!text.equals(published)) {
             published = text;
@@ -114,7 +118,7 @@ final class NodeVerdict implements AutoCloseable {
     void accept(HaEvent event) {
         if (event instanceof HaEvent.ReplicasDiffer differ) {
             String title = "Replicas of group " + differ.group() + " have differed within the last hour";
-            Finding finding = new Finding(Kind.CRITICAL, node.id(), title, "", differ.explained(), 0);
+            Finding finding = new Finding(Kind.CRITICAL, node.id(), title, "", differ.explained());
             differences.put(differ.group(), new Difference(finding, environment.nanoTime()));
         } else if (event instanceof HaEvent.Snapshot snapshot) {
             if (snapshot.step() == HaEvent.SnapshotStep.TAKEN) {
@@ -135,7 +139,7 @@ final class NodeVerdict implements AutoCloseable {
                 String title = "Snapshots of group " + group + " keep failing";
                 String remedy =
                         "Correct the state machine or the disk. Until then, the log grows and starts take longer.";
-                findings.add(new Finding(Kind.WARNING, node.id(), title, cause, remedy, 0));
+                findings.add(new Finding(Kind.WARNING, node.id(), title, cause, remedy));
             }
         });
         Map<List<Object>, Finding> before = lastSeen;
@@ -173,6 +177,7 @@ final class NodeVerdict implements AutoCloseable {
             List<Finding> own,
             Map<NodeId, List<Finding>> live,
             List<JobStatus> jobs,
+            Map<NodeId, String> formerHosts,
             boolean hasElections,
             boolean paused) {
         wantedUntilNanos = environment.nanoTime() + WANTED_NANOS;
@@ -222,6 +227,14 @@ final class NodeVerdict implements AutoCloseable {
                 blindSpots,
                 reporting,
                 jobs,
+                node.groups().stream()
+                        .filter(group -> node.internals()
+                                .reserves(group)
+                                .filter(Reserves::hasState)
+                                .isEmpty())
+                        .collect(Collectors.toSet()),
+                HostNames.of(facts.profiles().values(), Map.of(), formerHosts),
+                node.internals().store(),
                 false);
     }
 

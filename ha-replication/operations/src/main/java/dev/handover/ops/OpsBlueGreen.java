@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * can still be rolled back; {@code back} while the way back is open; and {@code keep} for a stand-in.
  */
 record OpsBlueGreen(BlueGreen service, Function<String, SwitchPlan> plans) implements OpsService {
-    static final String STANDS_IN = " stands in";
-    static final String IS_WORSE = " is live, and worse";
-
     @Override
     public OpsItem item() {
         SwitchStatus status = service.status();
@@ -30,33 +27,23 @@ record OpsBlueGreen(BlueGreen service, Function<String, SwitchPlan> plans) imple
         SwitchStatus.WayBack way = status.wayBack();
         String wayBack = "The way back is "
                 + (way.isOpen() ? "open, to " + way.colour() + " " + way.version() : "closed: " + way.obstacle());
-        String outage = service.outage().orElse(null);
-        if (outage != null) {
-            return new OpsItem(
-                    "services", service.service(), OpsLevel.BAD, "nothing is live", figures, outage + "\n" + wayBack);
+        String state = status.live() == null ? "not known yet" : status.live() + " is live";
+        OpsLevel level = OpsLevel.WARN;
+        String problem = service.outage().orElse("");
+        if (!problem.isEmpty()) {
+            level = OpsLevel.BAD;
+            state = "nothing is live";
         } else if (!status.standIn().isEmpty()) {
-            return new OpsItem(
-                    "services",
-                    service.service(),
-                    OpsLevel.WARN,
-                    status.live() + STANDS_IN,
-                    figures,
-                    status.standIn() + "\n" + wayBack);
+            problem = status.standIn();
+            state = status.live() + " stands in";
+        } else if (open || service.regression().isEmpty()) {
+            level = status.step() == SwitchStep.ROLL_BACK ? OpsLevel.WARN : OpsLevel.OK;
+            state += open ? ", " + status.step() + " to " + status.to() : "";
+        } else {
+            problem = service.regression().orElse("");
+            state += ", and worse";
         }
-        String regression = service.regression().orElse(null);
-        if (regression != null && !open) {
-            return new OpsItem(
-                    "services",
-                    service.service(),
-                    OpsLevel.WARN,
-                    status.live() + IS_WORSE,
-                    figures,
-                    regression + "\n" + wayBack);
-        }
-        String live = status.live() == null ? "not known yet" : status.live() + " is live";
-        String state = open ? live + ", " + status.step() + " to " + status.to() : live;
-        OpsLevel level = status.step() == SwitchStep.ROLL_BACK ? OpsLevel.WARN : OpsLevel.OK;
-        return new OpsItem("services", service.service(), level, state, figures, wayBack);
+        return new OpsItem("services", service.service(), level, state, figures, (problem + "\n" + wayBack).strip());
     }
 
     @Override

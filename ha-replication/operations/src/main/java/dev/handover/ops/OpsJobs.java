@@ -71,8 +71,7 @@ final class OpsJobs {
         return change.thenApply(stored -> done)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         RegisterGroups.cause(failure) instanceof IOException away
-                                ? new OutcomeUnknownException(
-                                        "the configuration store has not confirmed it: " + away.getMessage())
+                                ? new OutcomeUnknownException("the change was not confirmed: " + away.getMessage())
                                 : failure));
     }
 

@@ -111,7 +111,10 @@ public final class OpsModel implements AutoCloseable {
     private OpsModel(HaNode node, Duration confirmTimeout, Duration reuse) {
         this.node = node;
         environment = node.internals().environment();
-        timeline = new Timeline(MAX_EVENTS, group -> node.internals().colours().whyJobWaits(group) != null);
+        timeline = new Timeline(
+                MAX_EVENTS,
+                node.internals().store(),
+                group -> node.internals().colours().whyJobWaits(group) != null);
         pauses = new Pauses(environment.nanoTime());
         health = new OpsHealth(node, elections, services, confirmTimeout, reuse);
         groups = new OpsGroups(node, environment, timeline);
@@ -323,6 +326,7 @@ public final class OpsModel implements AutoCloseable {
                 .toList();
         List<OpsItem> own = ownItems();
         List<OpsItem> shown = new ArrayList<>(own);
+        services.values().forEach(service -> shown.add(service.item()));
         node.duplicateNodes()
                 .forEach((id, detail) ->
                         shown.add(new OpsItem("node ids", id.value(), OpsLevel.BAD, "used twice", new TreeMap<>())));
@@ -335,8 +339,9 @@ public final class OpsModel implements AutoCloseable {
         List<OpsElection> known = knownElections();
         Map<NodeId, List<Finding>> live = new TreeMap<>();
         reports.forEach((peer, report) -> live.put(peer, FindingRows.decode(peer, report)));
-        Observation seen = verdict.observe(NodeFindings.of(node, own, known), live, jobs, !known.isEmpty(), paused > 0);
-        Set<String> stopped = jobs.isEmpty() ? Set.of() : Verdicts.groupsThatAreDown(seen);
+        Observation seen = verdict.observe(
+                NodeFindings.of(node, own, known), live, jobs, overview.formerHosts(), !known.isEmpty(), paused > 0);
+        Set<String> stopped = jobs.isEmpty() ? Set.of() : Verdicts.groupsWithoutJobs(seen);
         return new OpsSnapshot(
                 environment.now(),
                 node.id().value(),
@@ -388,7 +393,6 @@ public final class OpsModel implements AutoCloseable {
             }
         }
         shown.add(OpsScore.item(node.score()));
-        services.values().forEach(service -> shown.add(service.item()));
         shown.addAll(OpsSharedStates.items(node));
         shown.addAll(OpsOutboxes.items(node));
         shown.addAll(OpsBudgets.items(node.continuity()));

@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * Whether the whole cluster is well, what is wrong, and what to do. The operations page, {@code ha-admin status} and
  * the recovery plan show it. The texts are for people, and may change. Later releases may add components.
  *
- * @param summary how many groups serve and how many nodes are up, in words
+ * @param summary what callers can do and how many nodes are up, in words
  * @param problems each cause once, the worst first
  * @param nodes the nodes that are up or missing, sorted by name
  */
@@ -57,7 +57,7 @@ public record OpsVerdict(String summary, List<Problem> problems, List<Node> node
 
     /** The states, the worst first. Later releases may add constants. */
     public enum State {
-        /** A group does not serve. */
+        /** Writes, reads, jobs or traffic fail. */
         DOWN,
         /** A part has failed, or one failure would lose data or stop the service. */
         CRITICAL,

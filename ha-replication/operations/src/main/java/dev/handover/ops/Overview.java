@@ -77,6 +77,11 @@ final class Overview {
         return guards;
     }
 
+    /** Returns the hosts of the latest disposable nodes, including those that have ended. */
+    Map<NodeId, String> formerHosts() {
+        return hostRecord.hosts();
+    }
+
     /** Returns the names of the breakers of this instance, and of those that have reported. */
     Set<String> breakerNames() {
         Set<String> names = switches.names();
@@ -146,11 +151,14 @@ final class Overview {
         rows.addAll(GuardRows.sum(reported));
         rows.addAll(BackupRows.of(archives(), profile().map(Profile::archive).orElse(""), backup.since()));
         rows.addAll(Row.select(reported, Changes.TABLE));
-        rows.addAll(Changes.of(node.continuity().knownIncidents(), hosts));
+        String store = node.internals().store().name();
+        rows.addAll(Changes.of(node.continuity().knownIncidents(), hosts, store));
         if (node.internals().colours().isEmpty()) {
             rows.addAll(Changes.ofVersions(instances));
         }
-        Optional.ofNullable(storeAwaySince).map(Changes::storeAway).ifPresent(rows::add);
+        Optional.ofNullable(storeAwaySince)
+                .map(since -> Changes.storeAway(since, store))
+                .ifPresent(rows::add);
         return Changes.ordered(rows);
     }
 

@@ -3,6 +3,7 @@ package dev.handover.ops;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Redundancy;
+import dev.handover.coordination.StoreDescription;
 import dev.handover.event.HaEvent;
 import dev.handover.event.HaEvent.ArchiveStep;
 import dev.handover.event.HaEvent.BalanceStep;
@@ -31,6 +32,7 @@ final class Timeline {
     private static final Pattern LOG_ID = Pattern.compile("/[0-9a-f]{8}\\b");
 
     private final int capacity;
+    private final StoreDescription store;
     private final Predicate<GroupId> isHeldBack;
     private final Deque<OpsEvent> lines = new ArrayDeque<>();
     private final Map<GroupId, Long> suspectedNanos = new HashMap<>();
@@ -41,7 +43,8 @@ final class Timeline {
     private long sequence;
 
     /** @param isHeldBack whether this node would not do the work of a group's leader, because of its colour */
-    Timeline(int capacity, Predicate<GroupId> isHeldBack) {
+    Timeline(int capacity, StoreDescription store, Predicate<GroupId> isHeldBack) {
+        this.store = store;
         this.isHeldBack = isHeldBack;
         this.capacity = capacity;
     }
@@ -228,11 +231,9 @@ final class Timeline {
         add(event.at(), level, kind, event.group().value(), text, null);
     }
 
-    /** Returns only the detail if it already names the store. */
-    private static String described(HaEvent.Coordination change) {
-        String store = "the configuration store";
-        return change.detail().startsWith(store)
-                ? change.detail()
-                : store + (change.reachable() ? " answers again: " : " does not answer: ") + change.detail();
+    private String described(HaEvent.Coordination change) {
+        return store.does("is", "are")
+                + (change.reachable() ? " available again: " : " not available: ")
+                + change.detail().replaceFirst("^the configuration store", "it");
     }
 }

@@ -64,7 +64,7 @@ class CurrentStateShownTest {
 
         assertThat(cluster.running.get("b").node().members()).hasSize(2);
         OpsVerdict verdict = cluster.verdict("b");
-        assertThat(verdict.headline()).contains("An instance was lost and is not replaced", "1 node is up");
+        assertThat(verdict.headline()).contains("Instance vm-a was lost", "1 of 2 nodes is up");
         assertThat(verdict.toString()).doesNotContain("learner");
         assertThat(page("b").overview().get("instances")).hasSize(1);
 

@@ -211,9 +211,9 @@ class VerdictTest {
         only("b", "unknown: Node c does not report its state to this page");
 
         cluster.database.stop();
-        only("b", "critical: The configuration store does not answer");
+        only("b", "critical: The database does not answer");
         assertThat(cluster.verdict("b").summary()).as("the leader reports it").startsWith("Group orders serves.");
-        only("a", "critical: The configuration store does not answer");
+        only("a", "critical: The database does not answer");
         assertThat(cluster.verdict("a").summary()).startsWith("Group orders serves.");
         cluster.model("a").close();
         cluster.await("b", verdict -> verdict.summary().startsWith("Group orders is not known to serve."));
@@ -281,7 +281,7 @@ class VerdictTest {
         startHealthy("b", "c");
         cluster.database.restore(backup);
         cluster.await("b", verdict -> urgent(verdict).stream()
-                .anyMatch(problem -> problem.title().equals("The configuration store is behind its nodes")));
+                .anyMatch(problem -> problem.title().equals("The database is behind the nodes")));
     }
 
     @Test
@@ -296,7 +296,7 @@ class VerdictTest {
         cluster.kill("b");
         cluster.await("a", verdict -> verdict.headline().equals("Healthy. Group orders serves. All 3 nodes are up."));
         cluster.kill("c");
-        only("a", "warning: An instance was lost and is not replaced");
+        only("a", "warning: Instance vm-c was lost");
     }
 
     @Test

@@ -160,7 +160,7 @@ class FailoverPageIT {
 
         assertThat(page.textContent("#summary"))
                 .as("the database still lists the killed node")
-                .contains("1 node is up");
+                .contains("1 of 2 nodes is up");
         assertThat(page.textContent("#problems")).doesNotContain("learner");
         assertThat(gap).isGreaterThan(4.5);
         assertCost(page, "leader lost, live colour lost: web-1", gap);

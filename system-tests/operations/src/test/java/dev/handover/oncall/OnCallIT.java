@@ -204,7 +204,7 @@ class OnCallIT {
                 () -> Deployment.send(Deployment.request(shop.front, "/cart")).statusCode() >= 500);
         for (int instance = 0; instance < shop.management.size(); instance++) {
             desktop.reload();
-            that(desktop, "#first").containsText("The configuration store does not answer");
+            that(desktop, "#first").containsText("The database does not answer");
             that(desktop, "#changes").containsText(Pattern.compile("stopped answering.*ada"));
         }
         screenshots("no-database");

@@ -11,6 +11,7 @@ import dev.handover.leadership.LeaderTask;
 import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.ReplicatedLog;
+import dev.handover.replication.internal.colours.ReleaseView;
 import dev.handover.takeover.internal.TaskLoop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -203,7 +204,7 @@ public final class BlueGreen implements AutoCloseable {
                     alignment.tick(record, evidence.reports(), conductor.caller());
                     reconcile(record, evidence);
                     watchRelease(record, evidence);
-                    views.update(record, evidence, conductor.waitsFor(), !regression.isEmpty());
+                    views.update(record, evidence, conductor.waitsFor(), condition(record, evidence));
                 }
                 notifyIfChanged(record == null ? unknown : statusOf(record, evidence));
                 if (record != null) {
@@ -256,6 +257,15 @@ public final class BlueGreen implements AutoCloseable {
         return record != null && record.versions().isRejected(instance.colour(), instance.version());
     }
 
+    private ReleaseView.Condition condition(SwitchRecord record, Evidence evidence) {
+        return new ReleaseView.Condition(
+                liveWatch.serving(),
+                liveWatch.outage(),
+                record.live().equals(instance.colour()) ? "" : reconciler.obstacle(record.versions(), evidence),
+                Orders.standIn(instance.service(), record, evidence),
+                regression);
+    }
+
     private SwitchStatus statusOf(SwitchRecord record, Evidence evidence) {
         Switching last = record.last();
         String waitsFor = conductor.waitsFor();
@@ -272,7 +282,7 @@ public final class BlueGreen implements AutoCloseable {
                 record.history(),
                 record.versions().wanted().colour(),
                 record.versions().wanted().version(),
-                Orders.standIn(record, evidence),
+                Orders.standIn(instance.service(), record, evidence),
                 Orders.wayBack(record, evidence));
     }
 

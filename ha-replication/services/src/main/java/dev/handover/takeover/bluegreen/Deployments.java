@@ -45,7 +45,7 @@ final class Deployments {
         } else if (!isLive || record.open() != null) {
             return SwitchCore.open(service, record, plan, evidence.self().value(), evidence);
         }
-        String standIn = Orders.standIn(record, evidence);
+        String standIn = Orders.standIn(service, record, evidence);
         if (!standIn.isEmpty()) {
             throw new SwitchRefusedException("[" + service + "] no trial is possible, because " + standIn);
         }

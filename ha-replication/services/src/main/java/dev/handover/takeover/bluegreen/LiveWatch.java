@@ -39,6 +39,7 @@ final class LiveWatch {
     private long presentNanos;
     private long unableNanos;
     private long generation;
+    private int serving;
     private String versions = "";
     private volatile String outage = "";
 
@@ -52,6 +53,11 @@ final class LiveWatch {
     /** Returns cause and remedy; empty unless the live colour is gone. Any thread. */
     String outage() {
         return outage;
+    }
+
+    /** Returns the number of instances that took traffic at the last tick; -1 if the other site leads. */
+    int serving() {
+        return serving;
     }
 
     /**
@@ -88,11 +94,11 @@ final class LiveWatch {
     }
 
     /** An instance of the live colour reports no outage, which it cannot tell from a stop of the whole service. */
-    private void publish(SwitchRecord record, Set<NodeId> serving) {
+    private void publish(SwitchRecord record, Set<NodeId> accepting) {
         boolean isOwnColour = record.live().equals(instance.colour());
-        if (!serving.equals(published) && !(serving.isEmpty() && isOwnColour)) {
-            published = serving;
-            instance.claim().publishLiveInstances(serving);
+        if (!accepting.equals(published) && !(accepting.isEmpty() && isOwnColour)) {
+            published = accepting;
+            instance.claim().publishLiveInstances(accepting);
         }
     }
 
@@ -117,20 +123,21 @@ final class LiveWatch {
         if (!live.isEmpty() && evidence.complete()) {
             versions = String.join(",", evidence.versionsOf(record.live()));
         }
+        Set<NodeId> accepting =
+                live.stream().filter(node -> !evidence.refusesTraffic(node)).collect(Collectors.toSet());
+        serving = followsOtherSite ? -1 : accepting.size();
         if (followsOtherSite) {
             published = Set.of();
             instance.claim().publishLiveInstances(null);
         } else if (evidence.complete()) {
-            publish(
-                    record,
-                    live.stream().filter(node -> !evidence.refusesTraffic(node)).collect(Collectors.toSet()));
+            publish(record, accepting);
         }
         boolean excused = !evidence.complete() || followsOtherSite || record.generation() != generation;
         if (excused || !live.isEmpty()) {
             presentNanos = now;
         }
         boolean gone = now - presentNanos >= (versions.isEmpty() ? FIRST_DELAY : DELAY).toNanos();
-        if (excused || !live.stream().allMatch(evidence::refusesTraffic)) {
+        if (excused || !accepting.isEmpty()) {
             servedNanos = now;
             generation = record.generation();
             outage = "";

@@ -210,7 +210,7 @@ final class Orders {
     }
 
     /** Returns cause and remedy if another version than the wanted one serves outside a trial; otherwise empty. */
-    static String standIn(SwitchRecord record, Evidence evidence) {
+    static String standIn(String service, SwitchRecord record, Evidence evidence) {
         Switching open = record.open();
         Release wanted = record.versions().wanted();
         Release serving = evidence.running(record.live());
@@ -220,7 +220,7 @@ final class Orders {
                 ? ""
                 : serving + " stands in for the wanted version " + wanted
                         + ", which returns when it has been ready for a while. Start it if it does not run, or keep the"
-                        + " stand-in with 'ha-admin switch --service NAME --keep'";
+                        + " stand-in with 'ha-admin switch --service " + service + " --keep'";
     }
 
     /**
@@ -236,7 +236,7 @@ final class Orders {
         } else if (!evidence.complete() || serving.versions().isEmpty()) {
             throw new SwitchRefusedException(
                     "[" + service + "] no instance of " + record.live() + " is known to be in sync; start one");
-        } else if (standIn(record, evidence).isEmpty()) {
+        } else if (standIn(service, record, evidence).isEmpty()) {
             throw new SwitchRefusedException("[" + service + "] " + serving + " is already the wanted version");
         }
         Release previous = versions.wanted().colour().equals(record.live()) ? versions.previous() : versions.wanted();

@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
 final class ReleaseViews {
     /** @param baking the last evidence of the bake time, because instances withdraw their signals after a switch */
     private record Latest(
-            SwitchRecord record, Evidence evidence, String waitsFor, @Nullable Evidence baking, boolean worse) {}
+            SwitchRecord record,
+            Evidence evidence,
+            String waitsFor,
+            @Nullable Evidence baking,
+            ReleaseView.Condition condition) {}
 
     private final Instance instance;
     private volatile @Nullable Latest latest;
@@ -21,7 +25,7 @@ final class ReleaseViews {
     }
 
     /** Called on the loop. */
-    void update(SwitchRecord record, Evidence evidence, String waitsFor, boolean worse) {
+    void update(SwitchRecord record, Evidence evidence, String waitsFor, ReleaseView.Condition condition) {
         boolean isRejected = record.versions().isRejected(instance.colour(), instance.version())
                 && !record.live().equals(instance.colour());
         instance.claim().publishRejection(new Rejection(isRejected, record.rejection()));
@@ -32,7 +36,7 @@ final class ReleaseViews {
                 && (open.step() == SwitchStep.BAKE || open.step() == SwitchStep.ROLL_BACK)
                 && evidence.reports().values().stream()
                         .anyMatch(report -> report.colour().equals(open.to()) && report.since() != null);
-        latest = new Latest(record, evidence, waitsFor, hasSignals ? evidence : kept, worse);
+        latest = new Latest(record, evidence, waitsFor, hasSignals ? evidence : kept, condition);
     }
 
     /** Returns null before the first update. Any thread. */
@@ -55,7 +59,9 @@ final class ReleaseViews {
                 way.isOpen() ? way.colour() + " " + Release.nameOf(way.version()) : "",
                 way.obstacle(),
                 way.colour() == null,
-                now.worse() && record.versions().wanted().includes(instance.colour(), instance.version()),
+                !now.condition().regression().isEmpty()
+                        && record.versions().wanted().includes(instance.colour(), instance.version()),
+                now.condition(),
                 record.last() == null ? null : progress(record.last(), now),
                 record.history().stream()
                         .map(line -> new ReleaseView.Step(

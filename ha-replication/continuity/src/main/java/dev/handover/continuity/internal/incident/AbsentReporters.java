@@ -15,15 +15,25 @@ import java.util.function.Predicate;
 
 /** Finds the nodes that have reported a trouble and are gone, so that they cannot report its end. Any thread. */
 final class AbsentReporters {
+    /** A node with a name may restart, and then ends its troubles itself. */
     private static final long GONE_NANOS = TimeUnit.MINUTES.toNanos(5);
-    private static final long CHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** A disposable node never returns. This only outlasts the first read of the members. */
+    private static final long DISPOSABLE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final int CHECKS = 5;
 
     private record Absence(Instant since, long sinceNanos) {}
 
     private final Map<NodeId, Absence> absent = new TreeMap<>();
     private boolean anyOpen;
+    private long goneNanos = GONE_NANOS;
 
-    /** Returns the nodes with open troubles that have not run for five minutes, and when that was first noticed. */
+    synchronized void disposable() {
+        goneNanos = DISPOSABLE_NANOS;
+    }
+
+    /** Returns the nodes with open troubles that have not run for some time, and when that was first noticed. */
     synchronized Map<NodeId, Instant> gone(List<Incident> incidents, Predicate<NodeId> runs, Instant now, long nanos) {
         Set<NodeId> reporters = new TreeSet<>();
         for (Incident incident : incidents) {
@@ -39,7 +49,7 @@ final class AbsentReporters {
         Map<NodeId, Instant> gone = new TreeMap<>();
         for (NodeId node : reporters) {
             Absence absence = absent.computeIfAbsent(node, first -> new Absence(now, nanos));
-            if (nanos - absence.sinceNanos() >= GONE_NANOS) {
+            if (nanos - absence.sinceNanos() >= goneNanos) {
                 gone.put(node, absence.since());
             }
         }
@@ -48,6 +58,6 @@ final class AbsentReporters {
 
     /** Returns the nanoseconds until {@link #gone} should be called again. */
     synchronized long nextNanos() {
-        return anyOpen ? CHECK_NANOS : CoalescingTimer.NEVER;
+        return anyOpen ? goneNanos / CHECKS : CoalescingTimer.NEVER;
     }
 }

@@ -94,6 +94,7 @@ public final class IncidentReporter implements AutoCloseable {
     /** Notes that this node and the others of its groups never return after their end. */
     public void disposable() {
         troubles.disposable();
+        absent.disposable();
     }
 
     /** Sets the test whether a node is registered in the configuration store. */

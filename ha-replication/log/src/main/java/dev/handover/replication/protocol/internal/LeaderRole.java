@@ -176,6 +176,10 @@ final class LeaderRole {
         return quorum.awaitsStore();
     }
 
+    long storeLeaseEndNanos() {
+        return quorum.storeLeaseEndNanos();
+    }
+
     /** R25: continues what had to wait for an answer of the store. */
     void configurationConfirmed() {
         quorum.advance();

@@ -217,6 +217,12 @@ public final class ReplicaStatus {
         return leading != null && !state.ended && leading.awaitsStore();
     }
 
+    /** D1: returns when this leader's store lease ends; {@link Long#MAX_VALUE} if it needs none, or does not lead. */
+    public long storeLeaseEndNanos() {
+        LeaderRole leading = roles.leading();
+        return leading == null ? Long.MAX_VALUE : leading.storeLeaseEndNanos();
+    }
+
     /** Returns when this replica, as a follower, has last heard the leader, as precisely as the ticks allow. */
     public long leaderHeardNanos() {
         return following.lastHeardNanos();

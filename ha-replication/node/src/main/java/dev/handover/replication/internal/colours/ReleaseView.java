@@ -1,6 +1,8 @@
 package dev.handover.replication.internal.colours;
 
+import dev.handover.Configuration;
 import dev.handover.NodeId;
+import dev.handover.ReplicaId;
 import dev.handover.event.HaEvent.SwitchStep;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,8 +31,42 @@ public record ReleaseView(
         String obstacle,
         boolean isFirst,
         boolean worse,
+        Condition condition,
         @Nullable Switch last,
         List<Step> history) {
+    /** Returns whether an idle instance leads a group that the live colour has, so that its jobs do not run. */
+    public boolean holdsJobsBack(Configuration group) {
+        List<NodeId> members = group.inSync().stream().map(ReplicaId::node).toList();
+        return instances.stream().anyMatch(one -> one.colour().equals(live) && members.contains(one.node()))
+                && instances.stream()
+                        .anyMatch(one -> one.node().equals(group.leader().node())
+                                && !one.colour().equals(live)
+                                && one.finishing().isEmpty());
+    }
+
+    /** Returns whether this instance's colour runs a version that was rejected. */
+    public boolean isRejected() {
+        return instances.stream()
+                .anyMatch(one -> one.colour().equals(colour) && one.standing().equals("rejected"));
+    }
+
+    /** Returns whether a further colour has been live before, and so may stand in. */
+    public boolean hasThirdColour() {
+        return instances.stream()
+                .anyMatch(one -> !one.colour().equals(colour) && one.standing().equals("previous"));
+    }
+
+    /**
+     * Whether the service works. Texts are empty if there is nothing to say.
+     *
+     * @param serving the number of instances that take its traffic; -1 while the other site leads
+     * @param outage cause and remedy, once the live colour has been gone for some seconds
+     * @param obstacle why this instance would not stand in for the live colour
+     * @param standIn cause and remedy if another version than the wanted one serves
+     * @param regression what has turned out worse after the commit
+     */
+    public record Condition(int serving, String outage, String obstacle, String standIn, String regression) {}
+
     /**
      * An instance.
      *

@@ -3,6 +3,7 @@ package dev.handover.replication.internal.node;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Registration;
+import dev.handover.coordination.StoreDescription;
 import dev.handover.internal.Environment;
 import dev.handover.replication.internal.calls.EventLoopPort;
 import dev.handover.replication.internal.colours.ColourClaims;
@@ -12,10 +13,12 @@ import dev.handover.replication.internal.releases.Vetoes;
 import dev.handover.replication.internal.replica.Replica;
 import dev.handover.replication.internal.runs.JobPort;
 import dev.handover.replication.internal.runs.NodeRuns;
+import dev.handover.replication.internal.status.Reserves;
 import dev.handover.replication.internal.threads.Worker;
 import dev.handover.replication.protocol.internal.Event;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -101,6 +104,17 @@ public final class NodeInternals {
     public boolean refusesOnlyCommands(GroupId group) {
         Replica replica = runtime.replica(group);
         return replica != null && replica.board().refusesOnlyCommands();
+    }
+
+    /** Returns nothing if this node has not joined the group. */
+    public Optional<Reserves> reserves(GroupId group) {
+        return Optional.ofNullable(runtime.replica(group))
+                .map(replica -> replica.board().reserves());
+    }
+
+    /** Returns how messages name the configuration store. */
+    public StoreDescription store() {
+        return runtime.store();
     }
 
     /** Keeps a group that this node leads from rising to the feature level of the long store lease. */

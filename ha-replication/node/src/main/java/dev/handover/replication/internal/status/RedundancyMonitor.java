@@ -24,6 +24,7 @@ public final class RedundancyMonitor {
 
     private volatile boolean onlyNode;
     private volatile @Nullable Redundancy now;
+    private volatile List<NodeId> lost = List.of();
 
     RedundancyMonitor(NodeId self, boolean learner, int replicas) {
         this.self = self;
@@ -41,6 +42,11 @@ public final class RedundancyMonitor {
     @Nullable
     Redundancy now() {
         return now;
+    }
+
+    /** Returns the disposable nodes that reduce the level. */
+    List<NodeId> lost() {
+        return lost;
     }
 
     /** Processes the present configuration. Returns the redundancy if it has changed, and null otherwise. */
@@ -79,12 +85,13 @@ public final class RedundancyMonitor {
         boolean oneIsEnough = full
                 || onlyNode
                 || departures.areDisposable() && found.missing().isEmpty();
+        lost = found.missing().stream()
+                .filter(node -> departures.areDisposable() && !node.equals(self))
+                .toList();
         return new Redundancy(
                 oneIsEnough && found.level() == Redundancy.Level.LAST_COPY ? Redundancy.Level.FULL : found.level(),
                 found.inSync(),
                 found.minInSync(),
-                found.missing().stream()
-                        .filter(node -> !departures.areDisposable() || node.equals(self))
-                        .toList());
+                found.missing().stream().filter(node -> !lost.contains(node)).toList());
     }
 }

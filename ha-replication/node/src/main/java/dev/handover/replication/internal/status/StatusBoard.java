@@ -1,5 +1,6 @@
 package dev.handover.replication.internal.status;
 
+import dev.handover.Configuration;
 import dev.handover.HandoverException;
 import dev.handover.Role;
 import dev.handover.replication.GroupStatus;
@@ -8,7 +9,9 @@ import dev.handover.replication.internal.context.GroupExtension.Intake;
 import dev.handover.replication.internal.context.ReadRequest;
 import dev.handover.replication.internal.context.ReplicaContext;
 import dev.handover.replication.internal.context.SnapshotBoard;
+import dev.handover.replication.internal.settings.Guarantees;
 import dev.handover.replication.internal.settings.NodeOptions;
+import dev.handover.replication.internal.settings.Topology;
 import dev.handover.replication.internal.threads.Answer;
 import dev.handover.replication.internal.threads.Task;
 import dev.handover.replication.internal.values.Standing;
@@ -79,6 +82,7 @@ public final class StatusBoard {
     private final StallDetector stall;
     private final Departures departures;
     private final LeaderAbsence absence;
+    private volatile long storeLeaseEndNanos = Long.MAX_VALUE;
     private volatile long lastIndex;
     private volatile long commitIndex;
 
@@ -173,7 +177,7 @@ public final class StatusBoard {
     public boolean followers(ReplicaStatus core, long nowNanos, long intervalNanos) {
         if (nowNanos - followersNanos >= intervalNanos) {
             followersNanos = nowNanos;
-            followers = core.followers();
+            followersAtRest(core);
             if (!absence.isExpected()) {
                 awaitedNodes.warnIfOverdue(nowNanos);
                 if (!replica.guarantees().hasStoreLease() || absence.explanation() == null) { // one is enough
@@ -194,6 +198,26 @@ public final class StatusBoard {
     /** Updates the status of the followers in a group that rests, and so gets no ticks. */
     public void followersAtRest(ReplicaStatus core) {
         followers = core.followers();
+        storeLeaseEndNanos = core.storeLeaseEndNanos();
+    }
+
+    /** Returns the facts that decide what callers can do if something fails. Any thread. */
+    public Reserves reserves() {
+        Guarantees guarantees = replica.guarantees();
+        Configuration configuration = standing.configuration();
+        long end = storeLeaseEndNanos;
+        long now = replica.environment().nanoTime();
+        return new Reserves(
+                guarantees.hasState(),
+                guarantees.hasState()
+                        && guarantees.hasStoreLease()
+                        && replica.node().options().topology().store() == Topology.Store.DATABASE
+                        && guarantees.syncs(
+                                configuration == null
+                                        ? 1
+                                        : configuration.inSync().size()),
+                end == Long.MAX_VALUE ? null : Duration.ofNanos(Math.max(end, now) - now),
+                redundancy.lost());
     }
 
     /** Returns whether this leader refuses commands for lack of the archive, and still answers reads. Any thread. */

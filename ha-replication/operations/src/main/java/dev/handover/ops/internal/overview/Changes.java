@@ -36,15 +36,15 @@ public final class Changes {
     }
 
     /** Returns an outage that lasts. Its incident can be stored only afterwards. */
-    public static Row storeAway(Instant since) {
-        return change(since, "bad", "incident", "the configuration store stopped answering");
+    public static Row storeAway(Instant since, String store) {
+        return change(since, "bad", "incident", store + " stopped answering");
     }
 
     /**
      * Returns one change for each kind of trouble and subject in each incident. It lasts from the first beginning to
      * the last end, whichever node or group had them. Roll-backs are listed as releases.
      */
-    public static List<Row> of(List<Incident> incidents, Function<NodeId, String> hosts) {
+    public static List<Row> of(List<Incident> incidents, Function<NodeId, String> hosts, String store) {
         List<Row> rows = new ArrayList<>();
         for (Incident incident : incidents) {
             incident.troubles().stream()
@@ -55,20 +55,20 @@ public final class Changes {
                             LinkedHashMap::new,
                             Collectors.toList()))
                     .values()
-                    .forEach(alike -> rows.add(change(alike, hosts)));
+                    .forEach(alike -> rows.add(change(alike, hosts, store)));
         }
         return rows;
     }
 
     /** @param alike in the order in which they began */
-    private static Row change(List<Trouble> alike, Function<NodeId, String> hosts) {
+    private static Row change(List<Trouble> alike, Function<NodeId, String> hosts, String store) {
         Trouble first = alike.get(0);
         Instant end = IncidentMerge.incident("", alike, List.of()).closed();
         String title = alike.stream()
                 .map(Trouble::kind)
                 .distinct()
                 .sorted()
-                .map(Trouble.Kind::title)
+                .map(kind -> kind == Trouble.Kind.STORE ? store + " did not answer" : kind.title())
                 .collect(Collectors.joining(", "));
         String subject = subject(first, hosts);
         return change(

@@ -4,11 +4,12 @@ import dev.handover.NodeId;
 import dev.handover.ops.internal.verdict.Finding;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Locale;
 
-/** The table {@code findings}, in which a node tells others what is wrong on it. */
+/** The tables {@code findings} and {@code limits}, in which a node tells others what is wrong on it. */
 public final class FindingRows {
     private static final String TABLE = "findings";
+    private static final String LIVE = "limits";
 
     private FindingRows() {}
 
@@ -16,12 +17,13 @@ public final class FindingRows {
     public static List<Row> encode(List<Finding> findings) {
         return findings.stream()
                 .sorted(Comparator.comparing(Finding::kind))
-                .map(one -> new Row(TABLE)
+                .map(one -> new Row(one.kind().isLive() ? LIVE : TABLE)
                         .with("kind", one.kind())
                         .with("subject", line(one.subject()))
                         .with("text", line(one.text()))
                         .with("remedy", line(one.remedy()))
-                        .with("epoch", one.epoch()))
+                        .with("epoch", one.epoch())
+                        .with("until", one.untilMillis()))
                 .toList();
     }
 
@@ -29,19 +31,18 @@ public final class FindingRows {
         return text.replaceAll("\\p{Cntrl}", " ");
     }
 
-    /** A kind that only a later release knows is a warning. */
     public static List<Finding> decode(NodeId node, List<Row> rows) {
-        return Row.select(rows, TABLE).stream()
+        return rows.stream()
+                .filter(row -> row.table().equals(TABLE) || row.table().equals(LIVE))
                 .map(row -> new Finding(
-                        Stream.of(Finding.Kind.values())
-                                .filter(kind -> Row.word(kind).equals(row.text("kind")))
-                                .findFirst()
-                                .orElse(Finding.Kind.WARNING),
+                        Finding.Kind.of(
+                                row.text("kind").toUpperCase(Locale.ROOT).replace(' ', '_')),
                         node,
                         row.text("subject"),
                         row.text("text"),
                         row.text("remedy"),
-                        row.number("epoch")))
+                        row.number("epoch"),
+                        row.number("until")))
                 .toList();
     }
 }

@@ -40,7 +40,8 @@ public final class ReleaseRows {
                 .with("live", view.live())
                 .with("wayBack", view.wayBack())
                 .with("obstacle", view.obstacle())
-                .with("first", view.isFirst());
+                .with("first", view.isFirst())
+                .with("gone", !view.condition().outage().isEmpty());
         for (ReleaseView.Running one : view.instances()) {
             tables.add("colours")
                     .with("colour", one.colour())

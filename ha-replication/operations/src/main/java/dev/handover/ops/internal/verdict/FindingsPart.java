@@ -3,7 +3,6 @@ package dev.handover.ops.internal.verdict;
 import dev.handover.continuity.Profile;
 import dev.handover.ops.internal.verdict.Finding.Kind;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -51,19 +50,16 @@ public final class FindingsPart {
                 .replaceAll(" ");
     }
 
-    /** Returns the findings in a profile. A kind that only a later release knows is a warning. */
+    /** Returns the findings in a profile. */
     public static List<Finding> decode(Profile profile) {
         List<Finding> found = new ArrayList<>();
         for (String line : profile.part(NAME).orElse("").split("\n", -1)) {
             List<String> fields = List.of(line.split("\t", -1));
             if (fields.size() > FIXED_FIELDS && EPOCH.matcher(fields.get(1)).matches()) {
-                Kind kind = Arrays.stream(Kind.values())
-                        .filter(known -> known.name().equals(fields.get(0)))
-                        .findFirst()
-                        .orElse(Kind.WARNING);
+                Kind kind = Kind.of(fields.get(0));
                 long epoch = Long.parseLong(fields.get(1));
                 for (String subject : fields.subList(FIXED_FIELDS, fields.size())) {
-                    found.add(new Finding(kind, profile.node(), subject, fields.get(2), fields.get(3), epoch));
+                    found.add(new Finding(kind, profile.node(), subject, fields.get(2), fields.get(3), epoch, 0));
                 }
             }
         }

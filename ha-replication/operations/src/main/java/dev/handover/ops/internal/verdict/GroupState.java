@@ -27,6 +27,7 @@ final class GroupState {
         NOT_BEGUN("has not begun", "have not begun"),
         NO_LEADER("has no leader", "have no leader"),
         STALLED("can commit nothing", "can commit nothing"),
+        READS_ONLY("answers only reads", "answer only reads"),
         REFUSES("refuses writes", "refuse writes");
 
         final String one;
@@ -150,16 +151,43 @@ final class GroupState {
             return Service.UNSURE;
         } else if (!copies.contains(leader) || isFoundBy(Kind.LEADERLESS, leader) || (isCutOff && seen.lacksStore())) {
             return Service.NO_LEADER;
-        } else if (isFoundBy(Kind.STALLED, leader)
+        } else if ((isFoundBy(Kind.STALLED, leader) && !isFoundBy(Kind.NO_WRITES, leader))
+                || millisLeft() <= 0
                 || (seen.lacksStore() && copies.size() < configuration.commitQuorum())) {
             return Service.STALLED;
         } else if (configuration.inSync().size() < configuration.minInSync()) {
             return Service.REFUSES;
         }
-        // Without the store, only the leader knows whether it can commit.
-        boolean isHidden = seen.silent().containsKey(leader)
-                || (seen.lacksStore() && !seen.reporting().contains(leader));
-        return isCutOff || isHidden ? Service.UNSURE : Service.SERVES;
+        // Without the store, only the leader knows whether it can commit, and for how long.
+        boolean isReported = seen.isDisposable()
+                ? isFoundBy(Kind.LEASE_ENDS, leader)
+                : seen.reporting().contains(leader);
+        boolean isHidden = seen.silent().containsKey(leader) || (seen.lacksStore() && !isReported);
+        if (isCutOff || isHidden || seen.isSplit()) {
+            return Service.UNSURE;
+        }
+        return isFoundBy(Kind.NO_WRITES, leader) ? Service.READS_ONLY : Service.SERVES;
+    }
+
+    /** Returns the number of working copies on this site. */
+    int copyCount() {
+        return (service == Service.FOLLOWS ? joined : copies).size();
+    }
+
+    boolean hasJobs() {
+        return seen.elections().contains(id)
+                || seen.jobs().stream().anyMatch(job -> job.leadership().equals(id.value()));
+    }
+
+    boolean holdsJobsBack() {
+        return !findings(Kind.JOBS_WAIT).isEmpty() && hasJobs();
+    }
+
+    /** Returns the rest of a store lease that the leader cannot renew; otherwise {@link Long#MAX_VALUE}. */
+    long millisLeft() {
+        return findings(Kind.LEASE_ENDS).stream()
+                .mapToLong(end -> end.untilMillis() - seen.facts().now().toEpochMilli())
+                .reduce(Long.MAX_VALUE, Math::min);
     }
 
     /** A node without a working replica of the group knows its configuration only from the last read. */
@@ -191,10 +219,16 @@ final class GroupState {
             return Cause.NONE;
         } else if (faulted.stream().anyMatch(node -> awaited.contains(node) || configuration == null)) {
             return Cause.FAULT;
-        } else if (absent.stream().anyMatch(node -> awaited.contains(node) || service == Service.REFUSES)) {
+        } else if (absent.stream().anyMatch(this::isNeeded)) {
             return Cause.MISSING_NODES;
         }
-        return seen.lacksStore() ? Cause.STORE : Cause.OWN;
+        return seen.lacksStore() || millisLeft() < Long.MAX_VALUE ? Cause.STORE : Cause.OWN;
+    }
+
+    private boolean isNeeded(NodeId node) {
+        return configuration != null
+                && (copies.size() < configuration.minInSync()
+                        || inSync().stream().anyMatch(one -> one.node().equals(node)));
     }
 
     /** Returns the nodes that are up and should be in sync, but are not. */

@@ -16,13 +16,7 @@ public final class HostNames {
      * Returns the names. Nodes that share a host also get their ids, and a node of an unknown host has only its id.
      *
      * @param reported hosts of nodes whose profiles may not have been read yet
-     */
-    public static Function<NodeId, String> of(Collection<Profile> profiles, Map<NodeId, String> reported) {
-        return of(profiles, reported, Map.of());
-    }
-
-    /**
-     * Does the same with the hosts of nodes that may be gone. Those do not lengthen the names of the present ones.
+     * @param former hosts of nodes that may be gone. They do not lengthen the names of the present ones
      */
     public static Function<NodeId, String> of(
             Collection<Profile> profiles, Map<NodeId, String> reported, Map<NodeId, String> former) {

@@ -153,9 +153,7 @@ public final class JobProblems {
     }
 
     private static String host(Observation seen, String instance) {
-        return Words.node(instance)
-                .map(HostNames.of(seen.facts().profiles().values(), Map.of()))
-                .orElse(instance);
+        return Words.node(instance).map(seen.hosts()).orElse(instance);
     }
 
     private static String where(Observation seen, RunResult run) {

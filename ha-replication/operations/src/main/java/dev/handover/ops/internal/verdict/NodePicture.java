@@ -48,7 +48,11 @@ final class NodePicture {
                         ? "no answer"
                         : attributes.containsKey(MemberAttributes.DRAINING) ? "draining" : "up";
         Profile profile = seen.facts().profiles().get(node);
-        String host = profile != null ? profile.host() : member != null ? member.host() : "";
+        String host = profile != null
+                ? profile.host()
+                : member != null
+                        ? member.host()
+                        : seen.isDisposable() ? seen.hosts().apply(node) : "";
         String zone = profile != null ? profile.zone() : attributes.getOrDefault(MemberAttributes.ZONE, "");
         String place = host.isEmpty() || zone.isEmpty() ? host + zone : host + ", " + zone;
         return new Node(node.value(), condition, seen.isVoter(node), place, roles);

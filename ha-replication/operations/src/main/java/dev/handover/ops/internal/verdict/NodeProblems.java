@@ -2,18 +2,14 @@ package dev.handover.ops.internal.verdict;
 
 import dev.handover.NodeId;
 import dev.handover.coordination.VoterStatus;
-import dev.handover.ops.OpsVerdict.Problem;
 import dev.handover.ops.OpsVerdict.State;
 import dev.handover.ops.internal.verdict.Finding.Kind;
 import dev.handover.ops.internal.verdict.GroupState.Cause;
 import dev.handover.ops.internal.verdict.GroupState.Service;
 import dev.handover.replication.recovery.internal.RecoverLine;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -27,16 +23,19 @@ final class NodeProblems {
 
     private static final String NO_FAILOVER = "no failover is possible";
 
+    private static final String START = "Start another instance.";
+
     private final Observation seen;
     private final List<GroupState> groups;
+    private final Problems problems;
     private final SortedSet<NodeId> missing = new TreeSet<>();
     private final SortedSet<NodeId> left = new TreeSet<>();
 
-    NodeProblems(Observation seen, List<GroupState> groups) {
+    /** @param groups those that are in use */
+    NodeProblems(Observation seen, List<GroupState> groups, Problems problems) {
         this.seen = seen;
-        this.groups = groups.stream()
-                .filter(group -> group.service != Service.UNUSED && group.service != Service.MOVED)
-                .toList();
+        this.groups = groups;
+        this.problems = problems;
         for (GroupState group : this.groups) {
             for (NodeId node : group.absent) {
                 (isMissed(node, group) ? missing : left).add(node);
@@ -50,7 +49,7 @@ final class NodeProblems {
     }
 
     private static boolean isMissed(NodeId node, GroupState group) {
-        int copies = (group.service == Service.FOLLOWS ? group.joined : group.copies).size();
+        int copies = group.copyCount();
         return group.awaited.contains(node) || group.service == Service.REFUSES || (copies < ENOUGH && !group.isFull());
     }
 
@@ -76,27 +75,23 @@ final class NodeProblems {
         return group.absent.stream().anyMatch(missing::contains);
     }
 
-    List<Problem> all() {
-        List<Problem> problems = new ArrayList<>();
+    void addAll() {
         if (!missing.isEmpty()) {
-            problems.add(missingNodes());
+            missingNodes();
         }
-        stoppedReplicas(problems);
-        store(problems);
-        behind(problems);
+        stoppedReplicas();
+        store();
+        behind();
         if (!left.isEmpty()) {
-            problems.add(new Problem(
+            problems.add(
                     State.NOTICE,
                     Words.subject("node", left, "has", "have") + " left",
-                    "The groups have enough copies.",
-                    "",
-                    removal(left),
-                    remove(left)));
+                    "the groups have enough copies");
+            removal(left);
         }
-        return problems;
     }
 
-    private Problem missingNodes() {
+    private void missingNodes() {
         boolean one = missing.size() == 1;
         boolean blocksStore = areVotersAway();
         List<GroupState> down =
@@ -108,23 +103,32 @@ final class NodeProblems {
         String votes = blocksStore
                 ? "most voters are missing, so " + NO_FAILOVER
                 : isFragile ? "if another voter fails, " + NO_FAILOVER : "";
-        State state = state(down, reduced, isFragile);
-        String title = Words.subject("node", missing, "is", "are") + " missing";
-        String detail = Words.sentences(Words.services(down), copies(reduced), votes);
+        String title = seen.isDisposable()
+                ? Words.subject(
+                                "instance",
+                                missing.stream().map(seen.hosts()).sorted().toList(),
+                                "was",
+                                "were") + " lost"
+                : Words.subject("node", missing, "is", "are") + " missing";
+        add(down, reduced, isFragile, title, votes);
+        String they = one ? "it" : "they";
         if (seen.isDisposable()) {
-            String remedy = "If " + (one ? "it has" : "they have") + " ended, the groups continue by themselves, by"
-                    + " default within 45 s. Otherwise, restore the network between the instances.";
-            return new Problem(state, title, detail, remedy, "", "");
+            problems.remedy(
+                    down.isEmpty()
+                            ? START
+                            : "If " + they + (one ? " has" : " have") + " ended, the groups continue by themselves, by"
+                                    + " default within 45 s. Otherwise, restore the network between the instances.");
+            return;
         }
-        String remedy = "Start " + Words.nodes(missing) + hosts() + ", or restore the network to "
-                + (one ? "it." : "them.")
-                + (blocksStore ? " While " + (one ? "it" : "they") + " can return, restart no other node." : "");
+        problems.remedy(
+                "Start " + Words.nodes(missing) + hosts() + ", or restore the network to " + (one ? "it." : "them.")
+                        + (blocksStore ? " While " + they + " can return, restart no other node." : ""));
         if (blocksStore || down.stream().anyMatch(group -> group.service != Service.REFUSES)) {
             String command = seen.recover(missing);
-            String purpose = Words.ifLost(one ? "its data" : "their data", command);
-            return new Problem(state, title, detail, remedy, purpose, command);
+            problems.command(Words.ifLost(one ? "its data" : "their data", command), command);
+        } else {
+            removal(missing);
         }
-        return new Problem(state, title, detail, remedy, removal(missing), remove(missing));
     }
 
     /** Returns whether the missing nodes alone leave the voters without a majority. */
@@ -145,47 +149,39 @@ final class NodeProblems {
         return hosts.contains("") || hosts.size() > ENOUGH ? "" : " (on " + String.join(", ", hosts) + ")";
     }
 
-    private String removal(SortedSet<NodeId> nodes) {
+    private void removal(SortedSet<NodeId> nodes) {
         NodeId first = nodes.first();
-        int count = where(group -> group.absent.contains(first)).size();
-        return count == 0
-                ? ""
-                : "If " + (nodes.size() == 1 ? "it" : "one") + " will never return, "
-                        + (seen.isVoter(first) ? "replace it in the setting voters, and " : "") + "remove it"
-                        + (count == 1 ? ":" : " from each group:");
+        List<GroupState> left = where(group -> group.absent.contains(first));
+        if (!left.isEmpty()) {
+            String purpose = "If " + (nodes.size() == 1 ? "it" : "one") + " will never return, "
+                    + (seen.isVoter(first) ? "replace it in the setting voters, and " : "") + "remove it"
+                    + (left.size() == 1 ? ":" : " from each group:");
+            problems.command(purpose, seen.admin("member remove --group " + left.get(0).id + " --node " + first));
+        }
     }
 
-    private String remove(SortedSet<NodeId> nodes) {
-        return where(group -> group.absent.contains(nodes.first())).stream()
-                .findFirst()
-                .map(group -> seen.admin("member remove --group " + group.id + " --node " + nodes.first()))
-                .orElse("");
-    }
-
-    private static State state(List<GroupState> down, List<GroupState> reduced, boolean isCritical) {
-        return !down.isEmpty()
-                ? State.DOWN
-                : isCritical || reduced.stream().anyMatch(NodeProblems::hasLastCopy) ? State.CRITICAL : State.WARNING;
+    /** Adds a cause with its effects: the groups that it has stopped, and those that have fewer copies. */
+    private Problems add(
+            List<GroupState> down, List<GroupState> reduced, boolean isCritical, String title, String... more) {
+        State serving =
+                isCritical || reduced.stream().anyMatch(NodeProblems::hasLastCopy) ? State.CRITICAL : State.WARNING;
+        State state = down.isEmpty() ? serving : State.DOWN;
+        return problems.add(state, title, Words.services(down), copies(reduced), Words.sentences(more));
     }
 
     private static boolean hasLastCopy(GroupState group) {
-        return group.service == Service.FOLLOWS ? group.joined.isEmpty() : group.copies.size() == 1;
+        return group.copyCount() == (group.service == Service.FOLLOWS ? 0 : 1);
     }
 
     /** Returns how many copies the groups have left. */
     private static String copies(List<GroupState> reduced) {
-        Map<Integer, List<GroupState>> alike = reduced.stream()
-                .collect(Collectors.groupingBy(
-                        group -> (group.service == Service.FOLLOWS ? group.joined : group.copies).size(),
-                        TreeMap::new,
-                        Collectors.toList()));
-        return alike.entrySet().stream()
+        return Words.alike(reduced, GroupState::copyCount).entrySet().stream()
                 .map(each -> Words.groups(each.getValue(), "has ", "have ")
                         + (each.getKey() == 1 ? "only one copy" : each.getKey() + " copies") + " left.")
                 .collect(Collectors.joining(" "));
     }
 
-    private void stoppedReplicas(List<Problem> problems) {
+    private void stoppedReplicas() {
         List<GroupState> stopped = where(group -> !group.faulted.isEmpty());
         if (stopped.isEmpty()) {
             return;
@@ -196,55 +192,47 @@ final class NodeProblems {
         GroupState first = (down.isEmpty() ? stopped : down).get(0);
         Finding fault = first.findings(Kind.FAULT).get(0);
         boolean one = nodes.size() == 1 && stopped.size() == 1;
-        problems.add(new Problem(
-                state(down, reduced, true),
-                (one ? "The replica on " : "Replicas on ")
-                        + Words.nodes(nodes)
-                        + (one ? " has stopped itself" : " have stopped themselves"),
-                Words.sentences(Words.services(down), copies(reduced)),
-                Words.sentences("node " + fault.node() + " reports: " + fault.text()),
-                one ? "" : "The fault of each replica:",
-                one ? "" : seen.admin("status")));
+        String title = (one ? "The replica on " : "Replicas on ")
+                + Words.nodes(nodes)
+                + (one ? " has stopped itself" : " have stopped themselves");
+        add(down, reduced, true, title)
+                .remedy("node " + fault.node() + " reports: " + fault.text())
+                .command(one ? "" : "The fault of each replica:", one ? "" : seen.admin("status"));
     }
 
-    private void store(List<Problem> problems) {
+    private void store() {
         VoterStatus voters = seen.facts().voters();
         List<GroupState> down = areVotersAway() ? List.of() : where(group -> group.cause() == Cause.STORE);
         SortedSet<NodeId> mute =
                 new TreeSet<>(voters == null ? List.of() : voters.missing().keySet());
         mute.removeAll(missing);
         if (voters != null && !voters.canDecide() && voters.problem().contains(RecoverLine.INTERRUPTED)) {
-            problems.add(new Problem(
-                    state(down, List.of(), true),
-                    "A recovery was interrupted",
-                    Words.sentences(Words.services(down), NO_FAILOVER),
-                    "Run it again, with the options that it had.",
-                    Words.capital(Words.RUN_RECOVER),
-                    seen.recover(List.of())));
+            add(down, List.of(), true, "A recovery was interrupted", NO_FAILOVER)
+                    .remedy("Run it again, with the options that it had.")
+                    .command(Words.capital(Words.RUN_RECOVER), seen.recover(List.of()));
         } else if (voters != null && !mute.isEmpty()) {
             String votes = !voters.canDecide()
                     ? NO_FAILOVER
                     : voters.canLoseAnother() ? "" : "if another voter fails, " + NO_FAILOVER;
-            problems.add(new Problem(
-                    state(down, List.of(), !votes.isEmpty()),
-                    Words.subject("voter", mute, "does", "do") + " not vote",
-                    Words.sentences(
-                            Words.services(down),
-                            "voter " + mute.first() + ": "
-                                    + withoutCommand(voters.missing().get(mute.first())),
-                            votes),
-                    "Read the log of " + Words.nodes(mute) + ", and compare the setting voters on all nodes.",
-                    voters.canDecide() ? "" : Words.ifLost("the data of most voters"),
-                    voters.canDecide() ? "" : seen.recover(List.of())));
+            String title = Words.subject("voter", mute, "does", "do") + " not vote";
+            String reason = withoutCommand(voters.missing().get(mute.first()));
+            add(down, List.of(), !votes.isEmpty(), title, "voter " + mute.first() + ": " + reason, votes)
+                    .remedy("Read the log of " + Words.nodes(mute) + ", and compare the setting voters on all nodes.");
+            if (!voters.canDecide()) {
+                problems.command(Words.ifLost("the data of most voters"), seen.recover(List.of()));
+            }
         } else if (seen.lacksStore() && !areVotersAway()) {
-            problems.add(new Problem(
-                    state(down, List.of(), true),
-                    "The configuration store does not answer",
-                    Words.sentences(Words.services(down), seen.facts().storeProblem(), NO_FAILOVER),
-                    (seen.facts().adminOptions().startsWith("--database ") ? "Start the database" : "Start it")
-                            + ", or restore the network to it. Restart no node before it is back.",
-                    seen.isDisposable() ? "" : Words.ifLost("its data"),
-                    seen.isDisposable() ? "" : seen.recover(List.of())));
+            String title = Words.capital(seen.store().does("does", "do") + " not answer");
+            add(down, List.of(), true, title, seen.facts().storeProblem(), NO_FAILOVER)
+                    .remedy("Start " + seen.store().name() + ", or restore the network. Restart no node before that.");
+            if (!seen.isDisposable()) {
+                problems.command(Words.ifLost("its data"), seen.recover(List.of()));
+            }
+        } else if (!seen.lacksStore() && !seen.findings(Kind.LEASE_ENDS).isEmpty()) {
+            Finding first = seen.findings(Kind.LEASE_ENDS).get(0);
+            String node = "Node " + seen.hosts().apply(first.node());
+            add(down, List.of(), true, node + " does not reach " + seen.store().name(), first.text())
+                    .remedy("Restore its network, or stop it.");
         }
     }
 
@@ -253,31 +241,23 @@ final class NodeProblems {
         return String.valueOf(reason).replaceFirst("\\. If [^.]* run 'ha-admin recover.*? of that host", "");
     }
 
-    private void behind(List<Problem> problems) {
+    private void behind() {
         List<GroupState> reduced =
                 where(group -> !group.service.isDown() && !group.behind().isEmpty());
         if (!reduced.isEmpty()) {
-            SortedSet<NodeId> nodes = nodes(reduced, GroupState::behind);
-            problems.add(new Problem(
-                    state(List.of(), reduced, false),
-                    Words.subject("node", nodes, "is", "are") + " not in sync",
-                    copies(reduced),
-                    "A node that has just started catches up by itself. Otherwise, check its disk and its network.",
-                    "How far it is:",
-                    seen.admin("status --group " + reduced.get(0).id)));
+            String title = Words.subject("node", nodes(reduced, GroupState::behind), "is", "are") + " not in sync";
+            add(List.of(), reduced, false, title)
+                    .remedy(
+                            "A node that has just started catches up by itself. Otherwise, check its disk and its network.")
+                    .command("How far it is:", seen.admin("status --group " + reduced.get(0).id));
         }
         List<GroupState> vacant = where(group -> !explains(group)
                 && !group.isFull()
                 && seen.isDisposable()
                 && !group.findings(Kind.REDUCED).isEmpty());
         if (!vacant.isEmpty()) {
-            problems.add(new Problem(
-                    state(List.of(), vacant, false),
-                    "An instance was lost and is not replaced",
-                    copies(vacant),
-                    "Start another instance.",
-                    "",
-                    ""));
+            add(List.of(), vacant, false, "An instance was lost and is not replaced")
+                    .remedy(START);
         }
     }
 

@@ -1,9 +1,11 @@
 package dev.handover.ops.internal.verdict;
 
+import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.continuity.Continuity;
 import dev.handover.continuity.Profile;
 import dev.handover.continuity.internal.risk.ClusterFacts;
+import dev.handover.coordination.StoreDescription;
 import dev.handover.coordination.VoterStatus;
 import dev.handover.jobs.internal.JobStatus;
 import dev.handover.ops.OpsVerdict.Problem;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param silent announced nodes that do not answer the observer, each with the reason
  * @param blindSpots what the observer cannot see
  * @param reporting nodes whose findings are current
+ * @param elections the groups that are known to have no state
+ * @param hosts names instances, also those that have ended
  * @param hasDisposableGroups whether the store shows that, although no node may run
  */
 public record Observation(
@@ -40,6 +45,9 @@ public record Observation(
         List<Problem> blindSpots,
         Set<NodeId> reporting,
         List<JobStatus> jobs,
+        Set<GroupId> elections,
+        Function<NodeId, String> hosts,
+        StoreDescription store,
         boolean hasDisposableGroups) {
 
     private static final String NOT_CONNECTED = "not connected";
@@ -68,6 +76,12 @@ public record Observation(
     /** Returns whether the configuration store does not answer the observer. */
     boolean lacksStore() {
         return lacksVoters() || !facts.storeProblem().isEmpty();
+    }
+
+    /** Returns whether the observer has lost a leader and its peers, which may be taking over its own groups. */
+    boolean isSplit() {
+        return !silent.isEmpty()
+                && findings(Kind.LEADERLESS).stream().anyMatch(one -> one.node().equals(observer) && one.epoch() > 0);
     }
 
     /** Returns whether the nodes are disposable, so that none of them can be started again. */

@@ -39,10 +39,10 @@ public record ReplicaReport(
         }
         List<Finding> found = new ArrayList<>();
         if (!stalled.isEmpty()) {
-            found.add(new Finding(Kind.STALLED, node, group.value(), stalled, "", epoch));
+            found.add(new Finding(Kind.STALLED, node, group.value(), stalled, "", epoch, 0));
         }
         if (leaderless != null) {
-            found.add(new Finding(Kind.LEADERLESS, node, group.value(), leaderless, "", epoch));
+            found.add(new Finding(Kind.LEADERLESS, node, group.value(), leaderless, "", epoch, 0));
         }
         missing.forEach(other -> found.add(finding(Kind.MISSING, other.value())));
         if (reduced && missing.isEmpty()) {

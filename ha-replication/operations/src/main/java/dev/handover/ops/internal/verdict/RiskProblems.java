@@ -8,7 +8,6 @@ import dev.handover.continuity.Risk;
 import dev.handover.continuity.internal.risk.RiskRules;
 import dev.handover.continuity.internal.risk.RiskText;
 import dev.handover.coordination.VoterStatus;
-import dev.handover.ops.OpsVerdict.Problem;
 import dev.handover.ops.OpsVerdict.State;
 import dev.handover.ops.internal.verdict.Finding.Kind;
 import java.util.ArrayList;
@@ -27,7 +26,7 @@ final class RiskProblems {
     private RiskProblems() {}
 
     /** @param explained whether another problem says that a group has too few copies */
-    static List<Problem> of(Observation seen, List<GroupState> groups, Predicate<GroupState> explained) {
+    static void add(Observation seen, List<GroupState> groups, Predicate<GroupState> explained, Problems problems) {
         Continuity records = seen.records();
         List<Proof> proofs = records == null ? List.of() : records.knownProofs();
         List<Risk> risks = new ArrayList<>(RiskRules.of(seen.facts(), proofs));
@@ -45,12 +44,10 @@ final class RiskProblems {
             List<Object> key = List.of(risk.kind(), risk.severity(), risk.problem(), risk.remedy());
             alike.computeIfAbsent(key, any -> new ArrayList<>()).add(risk);
         }
-        List<Problem> problems = new ArrayList<>();
-        alike.values().forEach(some -> problems.add(problem(seen, some)));
+        alike.values().forEach(some -> risk(seen, some, problems));
         if (records != null) {
-            problems.addAll(records(seen, records, proofs));
+            records(seen, records, proofs, problems);
         }
-        return problems;
     }
 
     private static boolean isRepeated(Observation seen, Risk risk) {
@@ -65,7 +62,7 @@ final class RiskProblems {
         };
     }
 
-    private static Problem problem(Observation seen, List<Risk> alike) {
+    private static void risk(Observation seen, List<Risk> alike, Problems problems) {
         Risk risk = alike.get(0);
         State state =
                 switch (risk.severity()) {
@@ -77,50 +74,35 @@ final class RiskProblems {
                 + RiskText.list(alike.stream().map(Risk::subject).distinct().toList());
         String remedy = risk.remedy();
         int command = remedy.startsWith(COMMAND) ? 0 : remedy.lastIndexOf(": " + COMMAND) + 2;
-        if (!remedy.startsWith(COMMAND, command)) {
-            return new Problem(state, title, Words.sentences(risk.problem()), Words.sentences(remedy), "", "");
+        problems.add(state, title, risk.problem()).remedy(remedy);
+        if (remedy.startsWith(COMMAND, command)) { // the last clause before the command is its purpose
+            String words = remedy.substring(0, command).strip();
+            int end = Math.max(words.lastIndexOf(". "), words.lastIndexOf("; "));
+            String purpose = Words.capital(words.substring(end + 1).strip());
+            problems.remedy(words.substring(0, Math.max(0, end)))
+                    .command(purpose, seen.shortened(remedy.substring(command)));
         }
-        // The remedy ends with a command, and the last clause before it is its purpose.
-        String words = remedy.substring(0, command).strip();
-        int end = Math.max(words.lastIndexOf(". "), words.lastIndexOf("; "));
-        return new Problem(
-                state,
-                title,
-                Words.sentences(risk.problem()),
-                Words.sentences(words.substring(0, Math.max(0, end))),
-                Words.capital(words.substring(end + 1).strip()),
-                seen.shortened(remedy.substring(command)));
     }
 
-    private static List<Problem> records(Observation seen, Continuity records, List<Proof> proofs) {
-        List<Problem> problems = new ArrayList<>();
+    private static void records(Observation seen, Continuity records, List<Proof> proofs, Problems problems) {
         List<String> blocked = records.blockedActions();
         if (!blocked.isEmpty()) {
-            problems.add(new Problem(
-                    State.CRITICAL,
-                    "An action of the application had no effect twice",
-                    Words.sentences(blocked.get(0)),
-                    "Find the cause.",
-                    "Then let it run again:",
-                    seen.admin("drills acknowledge")));
+            problems.add(State.CRITICAL, "An action of the application had no effect twice", blocked.get(0))
+                    .remedy("Find the cause.")
+                    .command("Then let it run again:", seen.admin("drills acknowledge"));
         }
         records.automaticActionsStopped()
-                .ifPresent(reason -> problems.add(new Problem(
-                        State.WARNING,
-                        "Automatic actions are stopped",
-                        Words.sentences(reason),
-                        "",
-                        "What holds them back:",
-                        seen.admin("drills status"))));
-        proofs.stream()
-                .filter(proof -> proof.state() == Proof.State.MISSED)
-                .forEach(proof -> problems.add(new Problem(
-                        State.WARNING,
-                        "Recovery has missed its target: " + proof.failure().title(),
-                        proof.measured().isEmpty() ? "" : Words.sentences("measured: " + proof.measured()),
-                        "Find out what took so long or was lost. A passed drill or rehearsal ends this warning.",
-                        "All measurements:",
-                        seen.admin("proofs"))));
-        return problems;
+                .ifPresent(reason -> problems.add(State.WARNING, "Automatic actions are stopped", reason)
+                        .command("What holds them back:", seen.admin("drills status")));
+        for (Proof proof : proofs) {
+            if (proof.state() == Proof.State.MISSED) {
+                String title =
+                        "Recovery has missed its target: " + proof.failure().title();
+                problems.add(State.WARNING, title, proof.measured().isEmpty() ? "" : "measured: " + proof.measured())
+                        .remedy(
+                                "Find out what took so long or was lost. A passed drill or rehearsal ends this warning.")
+                        .command("All measurements:", seen.admin("proofs"));
+            }
+        }
     }
 }

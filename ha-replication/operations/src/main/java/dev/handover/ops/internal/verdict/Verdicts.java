@@ -5,6 +5,8 @@ import dev.handover.ops.OpsVerdict;
 import dev.handover.ops.OpsVerdict.Node;
 import dev.handover.ops.OpsVerdict.Problem;
 import dev.handover.ops.OpsVerdict.State;
+import dev.handover.ops.internal.verdict.Abilities.Outlook;
+import dev.handover.ops.internal.verdict.Abilities.Work;
 import dev.handover.ops.internal.verdict.GroupState.Service;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,27 +26,33 @@ public final class Verdicts {
     /** Returns the verdict that follows from an observation. */
     public static OpsVerdict of(Observation seen) {
         List<GroupState> groups = groups(seen);
-        NodeProblems ofNodes = new NodeProblems(seen, groups);
-        List<Problem> problems = new ArrayList<>(ofNodes.all());
-        problems.addAll(FindingProblems.of(seen, groups));
+        List<GroupState> used = groups.stream()
+                .filter(group -> group.service != Service.UNUSED && group.service != Service.MOVED)
+                .toList();
+        Abilities abilities = Abilities.of(seen, used);
+        Problems found = new Problems();
+        NodeProblems ofNodes = new NodeProblems(seen, used, found);
+        ofNodes.addAll();
+        new FindingProblems(seen, groups, found).addAll();
+        List<Problem> problems = found.all;
         problems.addAll(JobProblems.of(seen));
-        problems.addAll(RiskProblems.of(seen, groups, ofNodes::explainsRisks));
+        RiskProblems.add(seen, groups, ofNodes::explainsRisks, found);
         problems.addAll(seen.blindSpots());
-        List<GroupState> unsure =
-                groups.stream().filter(group -> group.service == Service.UNSURE).toList();
-        if (!unsure.isEmpty() && problems.stream().allMatch(problem -> problem.state() == State.NOTICE)) {
-            String title = "The state of " + Words.groups(unsure) + " is not known";
-            problems.add(new Problem(State.UNKNOWN, title, "", "", "", seen.admin("status")));
+        if (abilities.outlooks().containsValue(Outlook.UNSURE)
+                && problems.stream().allMatch(problem -> problem.state() == State.NOTICE)) {
+            found.add(State.UNKNOWN, "It is not known whether everything serves")
+                    .command("", seen.admin("status"));
         }
         problems.sort(Comparator.comparing(Problem::state));
         List<Node> nodes = NodePicture.of(seen, groups, ofNodes.missing());
-        return new OpsVerdict(Words.sentences(service(groups), presence(nodes)), bounded(problems), nodes);
+        String service = abilities.isMixed() ? abilities.words() : service(groups);
+        return new OpsVerdict(Words.sentences(service, presence(nodes)), bounded(problems), nodes);
     }
 
-    /** Returns the names of the groups that are known not to serve. */
-    public static Set<String> groupsThatAreDown(Observation seen) {
+    /** Returns the names of the groups in which no leader can begin a run. */
+    public static Set<String> groupsWithoutJobs(Observation seen) {
         return groups(seen).stream()
-                .filter(group -> group.service.isDown())
+                .filter(group -> Abilities.of(seen, List.of(group)).outlooks().get(Work.JOBS) == Outlook.FAILS)
                 .map(group -> group.id.value())
                 .collect(Collectors.toSet());
     }
@@ -59,57 +67,6 @@ public final class Verdicts {
         return ids.stream()
                 .map(id -> new GroupState(seen, id, findings.getOrDefault(id.value(), List.of())))
                 .toList();
-    }
-
-    /**
-     * Returns the verdict of a tool that cannot read the configuration store, and therefore finds no node.
-     *
-     * @param recover the command line of a recovery; empty if nothing suggests a loss
-     */
-    public static OpsVerdict withoutStore(String recover) {
-        String detail = "Without it, no node is found. The operations page of a node that runs knows more.";
-        String remedy = "The error message has the reason. While the store can return, restart no node.";
-        String purpose = recover.isEmpty() ? "" : Words.ifLost("its data");
-        return blind("ha-admin does not reach the configuration store", detail, remedy, purpose, recover);
-    }
-
-    /** Does the same for a database. The tool cannot know whether its instances are disposable. */
-    public static OpsVerdict withoutDatabase(String recover) {
-        Problem any = withoutStore(recover).problems().get(0);
-        return blind(
-                any.title(),
-                any.detail(),
-                "Start the database, or restore the network to it. If it runs, check this user's rights. "
-                        + any.remedy(),
-                "Disposable instances have their own recovery in docs/operations/runbook.md. With data directories: "
-                        + any.purpose(),
-                recover);
-    }
-
-    /** Returns the verdict of a tool that reaches some voters, of which too few vote. */
-    public static OpsVerdict withoutMostVoters(String recover) {
-        return blind(
-                "Most voters are missing",
-                "No failover is possible. The error message has the reason for each voter.",
-                "If they can return with their data, start them, and restart no other node until then.",
-                Words.ifLost("their data", recover),
-                recover);
-    }
-
-    /** Returns the verdict of a tool to which no node answers. */
-    public static OpsVerdict withoutNodes(String detail, String recover) {
-        return blind(
-                "No node answers",
-                detail,
-                "Start the nodes. If they run, check the addresses, the network and the secret;"
-                        + " the error message has the reason.",
-                "Only if they refuse to start, or their data is lost for good, " + Words.RUN_RECOVER,
-                recover);
-    }
-
-    private static OpsVerdict blind(String title, String detail, String remedy, String purpose, String command) {
-        Problem problem = new Problem(State.UNKNOWN, title, detail, remedy, purpose, command);
-        return new OpsVerdict("No group is known to serve.", List.of(problem), List.of());
     }
 
     /** Returns the blind spot of a cluster without groups. */

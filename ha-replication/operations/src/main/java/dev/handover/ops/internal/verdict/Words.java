@@ -2,31 +2,31 @@ package dev.handover.ops.internal.verdict;
 
 import dev.handover.NodeId;
 import dev.handover.continuity.internal.risk.RiskText;
-import dev.handover.ops.internal.verdict.GroupState.Service;
 import dev.handover.replication.recovery.internal.RecoverLine;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Builds the sentences of a verdict. */
 public final class Words {
-    static final String RUN_RECOVER = RecoverLine.ADVICE.replace("'ha-admin recover'", "this") + ":";
+    public static final String RUN_RECOVER = RecoverLine.ADVICE.replace("'ha-admin recover'", "this") + ":";
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
     private Words() {}
 
     /** Returns the purpose of {@code ha-admin recover}, in the words of the nodes' logs. */
-    static String ifLost(String what) {
+    public static String ifLost(String what) {
         return "Only if " + what + " is lost for good, " + RUN_RECOVER;
     }
 
     /** Returns the purpose of a command line of {@code ha-admin recover}, which may name lost nodes. */
-    static String ifLost(String what, String command) {
+    public static String ifLost(String what, String command) {
         String purpose = ifLost(what);
         return command.contains(" --lost ") ? purpose.replaceFirst(":$", ". Leave out the nodes in --lost:") : purpose;
     }
@@ -50,11 +50,14 @@ public final class Words {
 
     /** Returns a sentence for each kind of service, such as {@code Group orders has no leader.} */
     static String services(Collection<GroupState> groups) {
-        Map<Service, List<GroupState>> alike = groups.stream()
-                .collect(Collectors.groupingBy(group -> group.service, TreeMap::new, Collectors.toList()));
-        return alike.entrySet().stream()
+        return alike(groups, group -> group.service).entrySet().stream()
                 .map(each -> groups(each.getValue(), each.getKey().one, each.getKey().several) + ".")
                 .collect(Collectors.joining(" "));
+    }
+
+    /** Sorts things into those of which one sentence can speak. */
+    static <T, K extends Comparable<K>> Map<K, List<T>> alike(Collection<T> things, Function<T, K> key) {
+        return things.stream().collect(Collectors.groupingBy(key, TreeMap::new, Collectors.toList()));
     }
 
     /** Returns the texts that are not empty, each as a sentence. */

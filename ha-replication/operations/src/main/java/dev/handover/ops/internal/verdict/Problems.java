@@ -1,0 +1,28 @@
+package dev.handover.ops.internal.verdict;
+
+import dev.handover.ops.OpsVerdict.Problem;
+import dev.handover.ops.OpsVerdict.State;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Collects the problems of a verdict. A remedy and a command belong to the problem that was added last. */
+final class Problems {
+    final List<Problem> all = new ArrayList<>();
+
+    /** @param details each becomes a sentence, unless it is empty */
+    Problems add(State state, String title, String... details) {
+        all.add(new Problem(state, title, Words.sentences(details), "", "", ""));
+        return this;
+    }
+
+    Problems remedy(String text) {
+        Problem last = all.remove(all.size() - 1);
+        all.add(new Problem(last.state(), last.title(), last.detail(), Words.sentences(text), "", ""));
+        return this;
+    }
+
+    void command(String purpose, String line) {
+        Problem last = all.remove(all.size() - 1);
+        all.add(new Problem(last.state(), last.title(), last.detail(), last.remedy(), purpose, line));
+    }
+}
