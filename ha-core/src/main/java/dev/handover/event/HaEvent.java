@@ -61,7 +61,7 @@ public sealed interface HaEvent {
      * only.
      *
      * @param silence in the step {@code SUSPECTED}, the time since the leader's last sign of life. It is zero in other
-     *     steps, and if an idle leader has ended between two heartbeats
+     *     steps, and if an idle leader has stopped in order
      */
     record TakeOver(
             Instant at,

@@ -25,12 +25,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the cost that nodes report for a failover with the gap that a caller measures. */
 class FailoverCostTest {
     /** Nodes know the last sign of life of an idle leader only to a heartbeat. */
     private static final long TOLERANCE_MILLIS = 300;
+
+    /** The protocol learns the time from ticks, and the groups of a node fail over one after another. */
+    private static final long TICK_MILLIS = 10;
 
     private final WatchedCluster cluster = new WatchedCluster();
     private final Map<String, BlueGreen> colours = new TreeMap<>();
@@ -137,6 +141,35 @@ class FailoverCostTest {
                         .timer()
                         .totalTime(TimeUnit.MILLISECONDS))
                 .isCloseTo(gap, within(TOLERANCE_MILLIS));
+    }
+
+    /** A killed process stops serving before the system closes its connections. */
+    @ParameterizedTest
+    @CsvSource({"true,40", "false,40", "true,170", "false,170"})
+    void shouldShowOneFigureThatIsNotBelowTheWaitOfCallers(boolean isIdle, int dyingMillis) {
+        start("a", null);
+        start("b", null);
+        for (int write = 0; write < (isIdle ? 0 : 10); write++) {
+            node("b")
+                    .log(GroupId.of("orders"))
+                    .orElseThrow()
+                    .submit(new byte[1])
+                    .join();
+        }
+
+        fail("a", true);
+        long begun = cluster.simulator.nowNanos();
+        cluster.simulator.sleep(Duration.ofMillis(dyingMillis));
+        fail("a", false);
+        while (!leads("b", "orders") || !leads("b", "billing")) {
+            cluster.simulator.sleep(Duration.ofMillis(1));
+        }
+        long waited = (cluster.simulator.nowNanos() - begun) / 1_000_000;
+        cluster.simulator.sleep(Duration.ofSeconds(6));
+
+        long shown = (Long) failovers("b").get(0).get("millis");
+        assertThat(shown).as("the timeline").isBetween(waited - TICK_MILLIS, waited + TOLERANCE_MILLIS);
+        assertThat(figures("b", "orders").mean().toMillis()).as("the record").isCloseTo(shown, within(TICK_MILLIS));
     }
 
     @Test

@@ -59,6 +59,12 @@ public final class Beats {
         long emptySinceNanos;
 
         long heardNanos;
+        /** When the connection last changed while groups rested; null if it has not. */
+        @Nullable
+        Long lostNanos;
+        /** The last beat before that. */
+        long lastBeatNanos;
+
         long theirNumber = -1;
         Set<Long> theirLed = Set.of();
         Set<Long> theirFollowed = Set.of();
@@ -222,8 +228,25 @@ public final class Beats {
         if (peer != null) {
             forget(peer);
             peer.changed = true;
+            if (!peer.isEmpty()) {
+                peer.lostNanos = now;
+                peer.lastBeatNanos = peer.heardNanos;
+            }
             peer.heardNanos = now;
         }
+    }
+
+    /**
+     * Returns the last sign of life of a group's leader. A resting group takes the loss of the connection for one, but
+     * a killed process can have stopped serving long before the system closes its sockets.
+     *
+     * @param heardNanos that time according to the group
+     */
+    public long lastSignNanos(NodeId leader, long heardNanos) {
+        Peer peer = peers.get(leader);
+        return peer != null && peer.lostNanos != null && Math.abs(heardNanos - peer.lostNanos) < heartbeatNanos
+                ? Math.min(heardNanos, peer.lastBeatNanos)
+                : heardNanos;
     }
 
     /** This process has stood still. Silence during that time says nothing about the other nodes. */

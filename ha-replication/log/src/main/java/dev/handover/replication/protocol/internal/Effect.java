@@ -159,9 +159,9 @@ public sealed interface Effect {
     /**
      * A step of a take-over (failover) by this replica.
      *
-     * @param wasAwaited whether a message of the suspected leader was due, so that its service has ended with the last
+     * @param countsSilence whether the service of the suspected leader may have ended with its last message
      */
-    record TakeOver(TakeOverStep step, long epoch, String detail, boolean wasAwaited) implements Effect {
+    record TakeOver(TakeOverStep step, long epoch, String detail, boolean countsSilence) implements Effect {
         public TakeOver(TakeOverStep step, long epoch, String detail) {
             this(step, epoch, detail, false);
         }

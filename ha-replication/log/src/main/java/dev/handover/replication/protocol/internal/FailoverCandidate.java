@@ -31,17 +31,20 @@ final class FailoverCandidate {
     void leaderStops(ReplicaId leader) {
         stoppedEpoch = state.highestEpoch;
         following.leaderGone();
-        suspectLeader(leader + " stops");
+        suspectLeader(leader + " stops", following.awaitsLeader());
     }
 
     void suspectLeader(String why) {
+        suspectLeader(why, true);
+    }
+
+    private void suspectLeader(String why, boolean countsSilence) {
         if (!following.suspects()) {
-            boolean wasAwaited = following.awaitsLeader();
             following.suspect();
             Configuration configuration = agent.configuration();
             if (configuration != null && configuration.isInSync(state.self)) {
                 suspicionTold = true;
-                state.effects.add(new Effect.TakeOver(TakeOverStep.SUSPECTED, state.highestEpoch, why, wasAwaited));
+                state.effects.add(new Effect.TakeOver(TakeOverStep.SUSPECTED, state.highestEpoch, why, countsSilence));
             }
         }
         consider();

@@ -1,5 +1,6 @@
 package dev.handover.replication.internal.replica;
 
+import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Role;
@@ -203,7 +204,12 @@ public final class EffectExecutor {
         GroupId group = replica.group();
         NodeId self = replica.self().node();
         long now = replica.environment().nanoTime();
-        long silentNanos = step.wasAwaited() ? Math.max(0, now - core.leaderHeardNanos()) : 0;
+        Configuration known = replica.standing().configuration();
+        long silentNanos = step.countsSilence() && known != null
+                ? Math.max(
+                        0,
+                        now - replica.node().loop().lastSignNanos(known.leader().node(), core.leaderHeardNanos()))
+                : 0;
         replica.publish(new HaEvent.TakeOver(
                 replica.environment().now(),
                 self,

@@ -353,6 +353,11 @@ public final class NodeLoop extends Worker {
         List.copyOf(ticked).forEach(replica -> replica.step(event));
     }
 
+    /** @see Beats#lastSignNanos */
+    public long lastSignNanos(NodeId leader, long heardNanos) {
+        return beats.lastSignNanos(leader, heardNanos);
+    }
+
     /** Notes that a connection was established or lost. */
     public void connectionChanged(NodeId peer) {
         readClock();
