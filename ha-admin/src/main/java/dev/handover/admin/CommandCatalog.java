@@ -339,7 +339,8 @@ final class CommandCatalog {
                     "switch",
                     "begins, follows, ends or shows a blue-green switch, or goes back",
                     "The switch uses the application's plan, and goes on after the command has ended. With only"
-                            + " --service, shows the live colour, the last switch and the way back.",
+                            + " --service, shows the live colour, the last switch and the way back; exit code 4"
+                            + " if the live colour does not serve.",
                     all(
                             List.of(
                                     required("--service", "NAME", "the service; with Spring, the application's name"),

@@ -97,7 +97,7 @@ final class SwitchCommand {
                     .reduce((earlier, later) -> later)
                     .orElse(last);
             output.print(record.describe(withAnswer(result, answer), answered));
-            return ExitCode.DONE;
+            return kind == State.STATUS && answer.contains(SwitchRequest.PROBLEM) ? ExitCode.PROBLEMS : ExitCode.DONE;
         } else if (last == null) {
             throw new RefusedException("service " + service + " has had no switch; begin one with --to");
         }
@@ -192,7 +192,11 @@ final class SwitchCommand {
         }
         int warning = answer.lastIndexOf(SwitchRequest.WARNING, way);
         String wayBack = answer.substring(way + SwitchRequest.WAY_BACK.length());
-        result.with("state", answer.substring(0, warning < 0 ? way : warning));
+        String[] state = answer.substring(0, warning < 0 ? way : warning).split(SwitchRequest.PROBLEM, 2);
+        result.with("state", state[0]);
+        if (state.length > 1) {
+            result.with("problem", state[1]);
+        }
         if (warning >= 0) {
             result.with("warning", answer.substring(warning + SwitchRequest.WARNING.length(), way));
         }

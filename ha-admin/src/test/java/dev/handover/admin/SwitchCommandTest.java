@@ -113,6 +113,34 @@ class SwitchCommandTest {
         }
     }
 
+    @Test
+    @SuppressWarnings("try") // the page only answers the tool
+    void shouldSayWhyNothingServesAndWhatToDo() throws Exception {
+        try (AdminCluster cluster =
+                new AdminCluster(SimulatedTests.directory()).withStore(List.of("--voters", voters))) {
+            cluster.start("a", "b", "c");
+            BlueGreen blue = start(cluster.node("a"), "blue");
+            Await.until("blue is live", blue::isLive);
+            try (BlueGreen green = start(cluster.node("b"), "green");
+                    OpsModel page = OpsModel.of(cluster.node("b"))) {
+                Await.until(
+                        "green is ready", () -> Await.get(green.check("green")).isEmpty());
+                assertThat(ask("orders").code()).isZero();
+                cluster.stop("a");
+                Await.until("blue is gone", () -> green.outage().isPresent());
+
+                String reason = "green does not stand in, because";
+                String remedy = "ha-admin switch --service orders --to green";
+                Ran shown = ask("orders");
+                assertThat(shown.out()).contains("state: blue is live, but does not serve", reason, remedy);
+                assertThat(shown.code()).isEqualTo(Admin.PROBLEMS);
+                assertThat(cluster.admin("status").out())
+                        .startsWith("Down. The live colour of service orders is gone")
+                        .contains("raffic fail", reason, remedy);
+            }
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"10,4,ROLLED_BACK", "1000,0,COMMITTED"})
     void shouldWaitWhileNewErrorsProlongTheBake(int failsEvery, int code, String outcome) throws Exception {

@@ -110,11 +110,18 @@ final class OperatorRequests {
     }
 
     private String describe(SwitchStatus status) {
+        String outage = status.isSwitching() ? "" : service.outage().orElse("");
+        String remedy = status.colour().equals(status.live())
+                ? ""
+                : ". To make " + status.colour() + " live: ha-admin switch --service " + instance.service() + " --to "
+                        + status.colour();
         return Objects.toString(status.live(), "no colour") + " is live"
+                + (outage.isEmpty() ? "" : ", but does not serve")
                 + (status.step() == null
                         ? ""
                         : "; switch to " + status.to() + ": " + status.step() + ", " + status.reason())
                 + service.regression().map(found -> "; " + found).orElse("")
+                + (outage.isEmpty() ? "" : SwitchRequest.PROBLEM + outage + remedy)
                 + (status.standIn().isEmpty() ? "" : SwitchRequest.WARNING + status.standIn())
                 + SwitchRequest.WAY_BACK
                 + (status.wayBack().isOpen()

@@ -13,6 +13,7 @@ public record SwitchRequest(UUID id, State state, String text) {
     /** Earlier tools print an answer as it is, so it is a sentence. These words begin its last parts. */
     public static final String WARNING = "; warning: ";
 
+    public static final String PROBLEM = "; problem: ";
     public static final String WAY_BACK = "; the way back is ";
     public static final String CLOSED = "closed: ";
     /** Part of a refusal that ends when a deployment has started. */
