@@ -18,8 +18,12 @@ record DefaultAnalysis(@Nullable Long minRequests, Duration slack) implements Sw
     public Finding judge(TrafficSample before, TrafficSample since, Duration baked) {
         ThresholdAnalysis limits =
                 ThresholdAnalysis.defaults().withSlack(slack).withMinRequests(minRequests == null ? 0 : minRequests);
-        return since.requests() < Math.max(1, limits.minRequests())
-                ? limits.judgeRequests(before, since)
-                : new Finding(Verdict.PASS, "not found worse; before: " + before + "; since: " + since);
+        if (since.requests() < Math.max(1, limits.minRequests())) {
+            return limits.judgeRequests(before, since);
+        }
+        String result = before.requests() == 0
+                ? "not compared: the old version had no requests"
+                : "not found worse; before: " + before;
+        return new Finding(Verdict.PASS, result + "; since: " + since);
     }
 }

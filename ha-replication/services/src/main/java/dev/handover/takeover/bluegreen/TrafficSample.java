@@ -137,8 +137,9 @@ public record TrafficSample(long requests, long errors, long[] latencies, int op
     /** Returns the figures in words. */
     @Override
     public String toString() {
-        return requests + " requests, " + errors + " errors, median " + millis(latency(0.5)) + " ms, 95% "
-                + millis(latency(0.95)) + " ms, " + openBreakers + " breakers open";
+        String latencies =
+                timed() == 0 ? "" : "median " + millis(latency(0.5)) + " ms, 95% " + millis(latency(0.95)) + " ms, ";
+        return requests + " requests, " + errors + " errors, " + latencies + openBreakers + " breakers open";
     }
 
     static String millis(Duration duration) {

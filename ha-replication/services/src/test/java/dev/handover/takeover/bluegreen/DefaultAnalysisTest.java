@@ -118,6 +118,17 @@ class DefaultAnalysisTest {
         assertThat(finding.reason()).contains("more errors").doesNotContain("broken");
     }
 
+    @Test
+    void shouldNotClaimAComparisonWithoutABaseline() {
+        Finding finding = played.play(300, monitor -> answer(monitor, played.second > 0 ? 5 : 0, 200));
+
+        assertThat(finding.verdict()).isEqualTo(Verdict.PASS);
+        assertThat(finding.reason())
+                .startsWith("not compared: the old version had no requests")
+                .doesNotContain("median 0.0");
+        assertThat(TrafficSample.none().toString()).doesNotContain("median");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "0,,PASS,not compared",
