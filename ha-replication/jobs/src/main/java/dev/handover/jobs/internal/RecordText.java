@@ -22,8 +22,12 @@ final class RecordText {
 
     /** Returns the beginning of a foreign text, fit for a line or a field. */
     static String firstLine(String text) {
+        return firstLine(text, LONGEST_TEXT);
+    }
+
+    static String firstLine(String text, int longest) {
         int fit = 0;
-        while (fit < Math.min(text.length(), LONGEST_TEXT) && !isUnfit(text.charAt(fit))) {
+        while (fit < Math.min(text.length(), longest) && !isUnfit(text.charAt(fit))) {
             fit++;
         }
         if (fit == text.length()) {
@@ -31,7 +35,7 @@ final class RecordText {
         }
         StringBuilder line = new StringBuilder();
         text.chars()
-                .limit(LONGEST_TEXT)
+                .limit(longest)
                 .takeWhile(c -> c != '\n' && c != '\r')
                 .forEach(c -> line.append(isUnfit(c) ? ' ' : (char) c));
         return line.toString();

@@ -21,6 +21,9 @@ public record RunResult(
     /** Causes can form a circle. */
     private static final int MAX_CAUSES = 20;
 
+    /** Handover's own errors end with their remedy, which can be a long statement. */
+    private static final int LONGEST_ERROR = 1_500;
+
     /** The kinds of ends. */
     public enum Outcome {
         SUCCEEDED,
@@ -43,7 +46,7 @@ public record RunResult(
     public RunResult {
         instance = RecordText.firstLine(instance);
         version = RecordText.firstLine(version);
-        error = RecordText.firstLine(Passwords.masked(error));
+        error = RecordText.firstLine(Passwords.masked(error), LONGEST_ERROR);
     }
 
     /** Returns the first lines of an exception and of its root cause. */
@@ -53,7 +56,7 @@ public record RunResult(
                     .limit(MAX_CAUSES)
                     .dropWhile(e -> (e instanceof CompletionException || e instanceof UndeclaredThrowableException)
                             && e.getCause() != null)
-                    .map(e -> RecordText.firstLine(Passwords.masked(e.toString())))
+                    .map(e -> RecordText.firstLine(Passwords.masked(e.toString()), LONGEST_ERROR))
                     .toList();
             String root = lines.get(lines.size() - 1);
             return lines.get(0).contains(root) ? lines.get(0) : lines.get(0) + ", caused by " + root;

@@ -103,6 +103,14 @@ class JobRecordsTest {
                 .isEqualTo("java.lang.IllegalStateException: sync failed, caused by java.io.IOException: disk full");
     }
 
+    @Test
+    void shouldKeepTheRemedyAtTheEndOfALongError() {
+        String error = RunResult.describe(new IllegalStateException("cause ".repeat(150) + "run: UPDATE fences"));
+        RunResult run = new RunResult(TIME, "a", "1", Duration.ZERO, RunResult.Outcome.FAILED, error);
+
+        assertThat(RunResult.decode(run.encode()).error()).endsWith("run: UPDATE fences");
+    }
+
     private byte[] damaged(byte[] content) {
         content[random.nextInt(content.length)] = (byte) random.nextInt(64);
         return random.nextBoolean() ? content : Arrays.copyOf(content, random.nextInt(content.length));
