@@ -2,12 +2,15 @@ package dev.handover.ops;
 
 import dev.handover.GroupId;
 import dev.handover.Role;
+import dev.handover.TransferRefusedException;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.internal.settings.ReplicaLimits;
+import dev.handover.replication.register.internal.RegisterGroups;
 import dev.handover.takeover.partition.Partitions;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +55,7 @@ final class OpsDrains {
                                 List.of(),
                                 "transfers all leaderships of this node, which accepts none until it is resumed or"
                                         + " restarted",
-                                target -> node.drain(mayGive(node) ? TIMEOUT : SHORT)
+                                target -> orResume(node.drain(mayGive(node) ? TIMEOUT : SHORT), node::resume)
                                         .thenApply(done -> "no longer leads any group")));
     }
 
@@ -71,9 +74,21 @@ final class OpsDrains {
                                 self,
                                 "transfers all partitions of the instance, which accepts none until it is resumed or"
                                         + " restarted",
-                                target -> partitions
-                                        .drain(mayGive(node) ? TIMEOUT : SHORT)
+                                target -> orResume(
+                                                partitions.drain(mayGive(node) ? TIMEOUT : SHORT), partitions::resume)
                                         .thenApply(done -> "no longer leads any partition")));
+    }
+
+    /** Ends a drain that is refused, because the operator is told that nothing was done. */
+    private static CompletableFuture<Void> orResume(CompletableFuture<Void> drain, Runnable resume) {
+        return drain.exceptionallyCompose(failure -> {
+            if (!(RegisterGroups.cause(failure) instanceof TransferRefusedException refused)) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            resume.run(); // applies at once, and its result would wait for the store
+            return CompletableFuture.failedFuture(new TransferRefusedException(String.valueOf(refused.getMessage())
+                    .replace("draining continues until it is resumed", "the drain was ended")));
+        });
     }
 
     private static OpsHandler handler(

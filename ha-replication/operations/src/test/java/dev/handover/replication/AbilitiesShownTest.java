@@ -1,12 +1,15 @@
 package dev.handover.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.ops.OpsVerdict;
 import dev.handover.ops.OpsVerdict.Problem;
 import dev.handover.ops.OpsVerdict.State;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import dev.handover.takeover.partition.Partitions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -135,6 +138,48 @@ class AbilitiesShownTest {
         shop.watch(16);
 
         assertGone("2 was never live");
+    }
+
+    @Test
+    void shouldCountDownToTheLimitOfAnApprovalAndNotCallAnAbortAFailure() {
+        startColours();
+        BlueGreen blue = shop.colours.get("a");
+        blue.begin(blue.plan("green").withApprovalBefore(Duration.ofHours(1), SwitchStep.SWITCH));
+        shop.watch(10);
+
+        for (String name : shop.names()) {
+            assertThat(release(name)).containsEntry("step", "gate").containsEntry("held", true);
+            assertThat((Long) release(name).get("left"))
+                    .isGreaterThan(Duration.ofMinutes(59).toMillis());
+        }
+        blue.abort("enough").join();
+        shop.watch(5);
+        assertThat(release("b")).containsEntry("aborted", true).containsEntry("held", false);
+        assertThat(shop.cluster.model("b").snapshot().overview().get("steps"))
+                .extracting(step -> step.get("state"))
+                .endsWith("aborted");
+    }
+
+    @Test
+    void shouldNameTheServiceInTheRemedyForAStandIn() {
+        startColours();
+        BlueGreen blue = shop.colours.get("a");
+        blue.begin(blue.plan("green").withBakeTime(Duration.ofSeconds(5)));
+        shop.within(90, () -> blue.status().step() == SwitchStep.COMMITTED);
+        shop.kill("b");
+        shop.watch(15);
+
+        assertThat(shop.verdict("a").toString()).contains("'ha-admin switch --service shop --keep'");
+    }
+
+    @Test
+    void shouldEndADrainThatIsRefused() {
+        start("a");
+        String node = shop.node("a").id().value();
+
+        assertThatThrownBy(shop.cluster.model("a").perform("drain", node, null, node)::join)
+                .hasMessageEndingWith("the drain was ended");
+        assertThat(shop.node("a").isDraining()).isFalse();
     }
 
     private void assertGone(String obstacle) {

@@ -204,7 +204,7 @@ public final class BlueGreen implements AutoCloseable {
                     alignment.tick(record, evidence.reports(), conductor.caller());
                     reconcile(record, evidence);
                     watchRelease(record, evidence);
-                    views.update(record, evidence, conductor.waitsFor(), condition(record, evidence));
+                    views.update(record, evidence, conductor.waiting(), condition(record, evidence));
                 }
                 notifyIfChanged(record == null ? unknown : statusOf(record, evidence));
                 if (record != null) {

@@ -58,7 +58,7 @@ final class Conductor {
     private boolean proposing;
     private boolean due;
     private long dueSinceNanos;
-    private String waitsFor = "";
+    private Decision waiting = Decision.waiting("");
     private @Nullable Begun begun;
 
     /** The context of a caller: for listeners on this instance, and in the form that is carried to other instances. */
@@ -94,7 +94,12 @@ final class Conductor {
 
     /** Returns what the open switch waits for, as this instance sees it. */
     String waitsFor() {
-        return waitsFor;
+        return waiting.waitsFor();
+    }
+
+    /** Returns the last decision that had a reason to wait in this step. */
+    Decision waiting() {
+        return waiting;
     }
 
     // ---- the record
@@ -153,7 +158,7 @@ final class Conductor {
         due = false;
         if (before == null || !sameStep(before.last(), next.last())) {
             stepSinceNanos = instance.now();
-            waitsFor = "";
+            waiting = Decision.waiting("");
         }
         publishSteps(next);
         if (before == null && !next.groups().equals(instance.groups())) {
@@ -235,7 +240,7 @@ final class Conductor {
         Decision decision = core.decide(now, evidence, switchedBreakers.values());
         SwitchRecord next = decision.record();
         if (!decision.waitsFor().isEmpty() || now.open() == null) {
-            waitsFor = decision.waitsFor();
+            waiting = decision;
         }
         Switching open = now.open();
         if (next == null || open == null) {

@@ -13,7 +13,7 @@ final class ReleaseViews {
     private record Latest(
             SwitchRecord record,
             Evidence evidence,
-            String waitsFor,
+            SwitchCore.Decision waiting,
             @Nullable Evidence baking,
             ReleaseView.Condition condition) {}
 
@@ -25,7 +25,7 @@ final class ReleaseViews {
     }
 
     /** Called on the loop. */
-    void update(SwitchRecord record, Evidence evidence, String waitsFor, ReleaseView.Condition condition) {
+    void update(SwitchRecord record, Evidence evidence, SwitchCore.Decision waiting, ReleaseView.Condition condition) {
         boolean isRejected = record.versions().isRejected(instance.colour(), instance.version())
                 && !record.live().equals(instance.colour());
         instance.claim().publishRejection(new Rejection(isRejected, record.rejection()));
@@ -36,7 +36,7 @@ final class ReleaseViews {
                 && (open.step() == SwitchStep.BAKE || open.step() == SwitchStep.ROLL_BACK)
                 && evidence.reports().values().stream()
                         .anyMatch(report -> report.colour().equals(open.to()) && report.since() != null);
-        latest = new Latest(record, evidence, waitsFor, hasSignals ? evidence : kept, condition);
+        latest = new Latest(record, evidence, waiting, hasSignals ? evidence : kept, condition);
     }
 
     /** Returns null before the first update. Any thread. */
@@ -69,7 +69,8 @@ final class ReleaseViews {
                                 line.step(),
                                 label(line.from(), line.fromVersion()),
                                 label(line.to(), line.toVersion()),
-                                line.reason()))
+                                line.reason(),
+                                line.reason().startsWith(SwitchCore.BY_REQUEST)))
                         .toList());
     }
 
@@ -99,18 +100,20 @@ final class ReleaseViews {
 
     private static ReleaseView.Switch progress(Switching last, Latest now) {
         Duration left = Duration.ZERO;
+        Duration heldFor = now.waiting().heldFor();
         if (last.isOpen()) {
             Duration limit = last.step() == SwitchStep.BAKE
                     ? last.plan().bakeTime()
                     : last.plan().timeout(last.step());
-            left = limit.minusNanos(now.evidence().inStepNanos());
+            left = (heldFor == null ? limit : heldFor).minusNanos(now.evidence().inStepNanos());
         }
         return new ReleaseView.Switch(
                 label(last.from(), last.fromVersion()),
                 label(last.to(), last.toVersion()),
                 last.step(),
                 last.trial(),
-                now.waitsFor(),
+                now.waiting().waitsFor(),
+                heldFor != null,
                 left.isNegative() ? Duration.ZERO : left,
                 now.baking() == null
                         ? List.of()

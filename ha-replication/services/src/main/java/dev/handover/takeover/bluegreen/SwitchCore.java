@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * failure.
  */
 final class SwitchCore {
+    /** Begins the stored reason of a switch that was ended by a request, and not by a failure. */
+    static final String BY_REQUEST = "aborted: ";
+
     /** A commit needs a newer report of every new instance. They report twice a second during the bake time. */
     static final Duration FRESH = Duration.ofSeconds(3);
     /** An older report causes a roll-back. */
@@ -55,8 +58,13 @@ final class SwitchCore {
      *
      * @param record null if nothing is to be proposed
      * @param waitsFor the reason to wait, in words; empty if there is none
+     * @param heldFor how long the step can last in all, if it waits for an approval; otherwise null
      */
-    record Decision(@Nullable SwitchRecord record, String waitsFor) {
+    record Decision(@Nullable SwitchRecord record, String waitsFor, @Nullable Duration heldFor) {
+        Decision(@Nullable SwitchRecord record, String waitsFor) {
+            this(record, waitsFor, null);
+        }
+
         static Decision waiting(String what) {
             return new Decision(null, what);
         }
@@ -327,7 +335,7 @@ final class SwitchCore {
             }
             long longest = longestStep().plus(current.plan().approvalTimeout()).toNanos();
             if (evidence.inStepNanos() < longest) {
-                return Decision.waiting(next + " waits for an approval: " + why);
+                return new Decision(null, next + " waits for an approval: " + why, Duration.ofNanos(longest));
             }
             String refusal = next + " was not approved within " + current.plan().approvalTimeout();
             return next == DRAIN ? to(from, COMMITTED, "without a drain: " + refusal) : back(refusal);
@@ -432,7 +440,7 @@ final class SwitchCore {
                     + " is in sync in every group, so no instance could serve after a roll-back; start one"
                     + " and wait until it is in sync");
         }
-        return record.with(withSeenVersions(current, evidence).at(next, "aborted: " + why), evidence);
+        return record.with(withSeenVersions(current, evidence).at(next, BY_REQUEST + why), evidence);
     }
 
     private static Switching required(String service, SwitchRecord record) {

@@ -80,7 +80,7 @@ public record ReleaseView(
     /**
      * The last switch, open or ended.
      *
-     * @param left the rest of the bake time, or of the time limit of another step
+     * @param left the rest of the bake time, or of the time limit of another step or an approval
      * @param signals empty if this instance has not seen the bake time
      */
     public record Switch(
@@ -89,11 +89,12 @@ public record ReleaseView(
             SwitchStep step,
             boolean trial,
             String waitsFor,
+            boolean awaitsApproval,
             Duration left,
             List<Signal> signals) {}
 
     /** The beginning of a step. Here and in a switch, {@code from} and {@code to} are a colour and its version. */
-    public record Step(Instant at, SwitchStep step, String from, String to, String reason) {}
+    public record Step(Instant at, SwitchStep step, String from, String to, String reason, boolean isAbort) {}
 
     /** A route, listener, job or guard: in the old version before the switch, and in the new one since. */
     public record Signal(String name, Counts old, Counts fresh) {}

@@ -36,11 +36,13 @@ public final class JobRows {
                 .filter(job -> !job.removed())
                 .sorted(Comparator.comparing(JobProblems::level).reversed())
                 .forEach(job -> {
+                    String name = JobProblems.name(job, jobs);
                     rows.add(job(job, stopped.contains(job.leadership()))
+                            .with("name", name)
                             .with("old", !isCurrent.test(job))
                             .with("host", job.instance() == null ? null : host.apply(job.instance())));
                     job.runs().forEach(run -> rows.add(run(job, run).with("host", host.apply(run.instance()))));
-                    failures(job, host, rows);
+                    failures(job, name, host, rows);
                 });
         return rows;
     }
@@ -50,7 +52,6 @@ public final class JobRows {
                 lacksLeader && job.paused() == null && job.hangsOn() == null && !(job.leads() && job.running());
         Row row = new Row("jobs")
                 .with("id", job.id())
-                .with("name", job.name())
                 .with("schedule", job.schedule())
                 .with("level", isStopped ? OpsLevel.BAD : JobProblems.level(job))
                 .with("state", isStopped ? "stopped" : JobProblems.state(job))
@@ -77,7 +78,7 @@ public final class JobRows {
     }
 
     /** Adds the newest of each series of failed runs. */
-    private static void failures(JobStatus job, Function<String, String> host, List<Row> rows) {
+    private static void failures(JobStatus job, String name, Function<String, String> host, List<Row> rows) {
         boolean inSeries = false;
         for (RunResult run : job.runs()) {
             if (run.outcome().isFailure() && !inSeries) {
@@ -85,7 +86,7 @@ public final class JobRows {
                         run.start(),
                         "bad",
                         "job",
-                        job.name() + " failed on " + host.apply(run.instance()) + ": " + JobProblems.error(run)));
+                        name + " failed on " + host.apply(run.instance()) + ": " + JobProblems.error(run)));
             }
             inSeries = run.outcome().isFailure();
         }

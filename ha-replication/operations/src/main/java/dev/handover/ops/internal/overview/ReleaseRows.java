@@ -80,7 +80,9 @@ public final class ReleaseRows {
                 .with("step", last.step())
                 .with("at", latest.at())
                 .with("left", isOpen ? last.left() : null)
+                .with("held", last.awaitsApproval())
                 .with("failed", failure != null)
+                .with("aborted", failure != null && failure.isAbort())
                 .with("reason", failure == null ? reason : failure.reason());
         release.with("summary", withoutFigures(release.text("reason")));
         for (int i = 0; i < steps.size(); i++) {
@@ -88,7 +90,11 @@ public final class ReleaseRows {
             if (!steps.get(i).step().isLast()) {
                 add("steps")
                         .with("step", steps.get(i).step())
-                        .with("state", next == null ? "now" : next.equals(failure) ? "failed" : "done");
+                        .with(
+                                "state",
+                                next == null
+                                        ? "now"
+                                        : !next.equals(failure) ? "done" : next.isAbort() ? "aborted" : "failed");
             }
         }
         if (isOpen && last.trial()) {

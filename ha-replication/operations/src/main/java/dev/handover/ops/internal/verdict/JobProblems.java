@@ -65,6 +65,11 @@ public final class JobProblems {
         return job.overdue().compareTo(OVERDUE) > 0;
     }
 
+    /** Returns the job's name, or its id if others have the same name, as the jobs of partitions do. */
+    public static String name(JobStatus job, List<JobStatus> all) {
+        return all.stream().filter(one -> one.name().equals(job.name())).count() > 1 ? job.id() : job.name();
+    }
+
     public static Optional<RunResult> lastFailure(JobStatus job) {
         return job.runs().stream().filter(run -> run.outcome().isFailure()).findFirst();
     }
@@ -86,13 +91,15 @@ public final class JobProblems {
                         Collectors.toList()));
         return alike.values().stream()
                 .map(jobs -> problem(
-                        seen, jobs.get(0), jobs.stream().map(JobStatus::name).toList()))
+                        seen,
+                        jobs.get(0),
+                        jobs.stream().map(job -> name(job, seen.jobs())).toList()))
                 .toList();
     }
 
     private static Problem problem(Observation seen, JobStatus job, List<String> names) {
         State state = level(job) == OpsLevel.BAD ? State.CRITICAL : State.WARNING;
-        String first = names.size() == 1 ? "" : job.name() + ": ";
+        String first = names.size() == 1 ? "" : names.get(0) + ": ";
         String id = job.id().matches("[\\w./-]+") ? job.id() : "'" + job.id().replace("'", "'\\''") + "'";
         RunResult run = lastFailure(job).orElse(null);
         String hangsOn = job.hangsOn();
