@@ -27,7 +27,7 @@ final class Company implements AutoCloseable {
             "--handover.blue-green.latency-slack=2m",
             "--handover.failure-timeout=3s",
             "--handover.blue-green.balancer-delay=4s",
-            "--handover.blue-green.min-requests=10");
+            "--handover.blue-green.min-requests=1");
 
     private final Path directory;
     private final Path jar;

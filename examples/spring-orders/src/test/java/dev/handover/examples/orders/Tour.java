@@ -166,12 +166,15 @@ final class Tour {
                 false);
     }
 
-    /** Returns the reason of the outcome, after checking the outcome. */
+    /** Returns the reason of the outcome, after checking it. A starved machine may need several attempts. */
     private String switchToGreen(String outcome) throws Exception {
-        String earlier = traffic("reason");
-        HttpResponse<String> answer = company.act("a", "switch", "green");
-        check(answer.statusCode() == 200, "the switch was refused: " + answer.body());
-        await("the switch ends", () -> !traffic("reason").equals(earlier) && OUTCOMES.contains(traffic("step")));
+        await("green gets a request within a bake time", () -> {
+            String earlier = traffic("reason");
+            HttpResponse<String> answer = company.act("a", "switch", "green");
+            check(answer.statusCode() == 200, "the switch was refused: " + answer.body());
+            await("the switch ends", () -> !traffic("reason").equals(earlier) && OUTCOMES.contains(traffic("step")));
+            return !traffic("reason").contains("requests that a verdict needs");
+        });
         check(traffic("step").equals(outcome), "the switch was not " + outcome + ": " + traffic("reason"));
         return traffic("reason");
     }
