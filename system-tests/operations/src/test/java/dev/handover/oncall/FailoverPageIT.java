@@ -30,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -46,6 +47,8 @@ class FailoverPageIT {
     /** The page rounds to whole seconds from 10 s on, and the gap of a job includes its interval. */
     private static final double TOLERANCE_SECONDS = 1.5;
 
+    private static final double ROUNDING_SECONDS = 0.1;
+
     private record Instance(Child process, int port) {}
 
     @TempDir
@@ -53,6 +56,7 @@ class FailoverPageIT {
 
     private final List<Child> processes = new ArrayList<>();
     private final List<String> complaints = new ArrayList<>();
+    private Class<?> application = Orders.class;
     private PostgresServer database;
     private Browser browser;
 
@@ -61,8 +65,7 @@ class FailoverPageIT {
         processes.forEach(Child::close);
     }
 
-    @Test
-    void shouldShowWhatCallersHaveSeen(@TempDir Path data) throws Exception {
+    private void withBrowser(Path data, Executable story) throws Throwable {
         PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MILLIS);
         try (PostgresServer server = new PostgresServer(data);
                 Playwright playwright = Playwright.create(
@@ -73,8 +76,17 @@ class FailoverPageIT {
                     .launch(new BrowserType.LaunchOptions()
                             .setExecutablePath(Path.of("/usr/bin/chromium"))
                             .setArgs(List.of("--no-sandbox")));
+            story.execute();
+            assertThat(complaints).isEmpty();
+        }
+    }
+
+    @Test
+    void shouldShowWhatCallersHaveSeen(@TempDir Path data) throws Throwable {
+        withBrowser(data, () -> {
             Instance blue = start("web-1", "blue", false);
             Instance green = start("web-2", "green", true);
+
             withoutLogin(blue);
             Page page = open(green, Deployment.USER + ":" + Deployment.PASSWORD + "@");
             runNow(page);
@@ -86,8 +98,75 @@ class FailoverPageIT {
             page = open(next, "");
             pauseOfTheLeader(page, green, next);
             outageOfTheDatabase(page, next);
-            assertThat(complaints).isEmpty();
-        }
+        });
+    }
+
+    @Test
+    void shouldSayWhatCallersCanDoAndHowLongTheyHaveWaited(@TempDir Path data) throws Throwable {
+        application = Counter.class;
+        withBrowser(data, () -> {
+            Instance leader = start("web-1", "blue", false);
+            Instance second = start("web-2", "blue", false);
+            start("web-3", "blue", false);
+            Page page = open(second, "");
+            that(page, "#summary").containsText(Pattern.compile("groups serve. All 3 nodes are up"));
+
+            killOfTheLeader(page, leader, second);
+            outageWithoutTraffic(page, second);
+        });
+    }
+
+    private void killOfTheLeader(Page page, Instance leader, Instance next) {
+        assertThat(succeeds(next, "/write")).isTrue();
+        that(page, JOB).containsText("led by web-1");
+        long killed = System.nanoTime();
+        leader.process().kill();
+        Await.until("a write succeeds", () -> succeeds(next, "/write"));
+        double gap = (System.nanoTime() - killed) / 1e9;
+
+        that(page, "#summary").containsText(Pattern.compile("Instance web-1 was lost.* 2 of 3 nodes are up"));
+        Locator cost = page.locator("#changes li:has-text('leader lost: web-1') .millis");
+        PlaywrightAssertions.assertThat(cost).hasText(Pattern.compile("\\d m?s$"));
+        page.evaluate("$('replication').open = true");
+        page.click("[data-topic=interruptions]");
+        String record = page.locator("[data-key='interruptions shared'] .detail")
+                .textContent()
+                .replaceFirst("(?s).*mean time to recovery (\\S+ \\S+) .*", "$1");
+        double shown = seconds(cost.textContent());
+        System.out.println(
+                "the timeline shows " + shown + " s and the record " + record + " for a gap of " + gap + " s");
+        assertThat(shown).as("the timeline").isCloseTo(gap, within(TOLERANCE_SECONDS));
+        assertThat(seconds(record))
+                .as("one of the groups that the timeline covers")
+                .isLessThanOrEqualTo(shown + ROUNDING_SECONDS);
+        page.setViewportSize(390, 844);
+        that(page, "#nodes .narrow:has-text('web-1')").isVisible();
+    }
+
+    private void outageWithoutTraffic(Page page, Instance instance) {
+        database.stop();
+        that(page, "#summary")
+                .containsText(Pattern.compile(
+                        "The database does not answer.* Writes fail. Reads and jobs continue for \\d+ s more."));
+        that(page, "#state").containsText("Down");
+        assertThat(succeeds(instance, "/read")).isTrue();
+        int runs = allRuns();
+        Await.until("the job runs", () -> allRuns() > runs);
+        screenshots(page, "only-reads");
+        assertThat(succeeds(instance, "/write")).isFalse();
+
+        that(page, "#summary").containsText("No group serves");
+        assertThat(succeeds(instance, "/read")).isFalse();
+    }
+
+    private int allRuns() {
+        return processes.stream()
+                .mapToInt(process -> runs(new Instance(process, 0)).size())
+                .sum();
+    }
+
+    private static boolean succeeds(Instance instance, String path) {
+        return Deployment.send(Deployment.request(instance.port(), path)).statusCode() == 200;
     }
 
     private void withoutLogin(Instance instance) {
@@ -232,7 +311,7 @@ class FailoverPageIT {
         Properties settings = Deployment.manualsLogin(port);
         settings.keySet().removeIf(key -> !hasLogin && key.toString().startsWith("handover.operators."));
         Child process = Program.java(
-                        Orders.class,
+                        application,
                         "-Xmx256m",
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",
@@ -254,15 +333,13 @@ class FailoverPageIT {
                 .start();
         processes.add(process);
         Instance instance = new Instance(process, port);
-        process.awaitLine("Started Orders");
+        process.awaitLine("Started " + application.getSimpleName());
         Await.until(host + " is in sync", () -> health(instance, "in-sync"));
         return instance;
     }
 
     private static boolean health(Instance instance, String check) {
-        return Deployment.send(Deployment.request(instance.port(), "/actuator/health/" + check))
-                        .statusCode()
-                == 200;
+        return succeeds(instance, "/actuator/health/" + check);
     }
 
     private Page open(Instance instance, String login) {
