@@ -353,7 +353,8 @@ public final class TroubleTracker {
     /** Records that these troubles are reported, or need no report. Those that are over are discarded. */
     synchronized void settled(List<Reportable> known) {
         for (Reportable reportable : known) {
-            over.removeIf(trouble -> trouble.kind == reportable.trouble().kind()
+            over.removeIf(trouble -> reportable.trouble().to() != null // it may have ended during the write
+                    && trouble.kind == reportable.trouble().kind()
                     && trouble.from.equals(reportable.trouble().from())
                     && trouble.subject.equals(reportable.trouble().subject())
                     && Objects.equals(trouble.about, reportable.trouble().about()));
