@@ -82,7 +82,7 @@ final class NodeFindings {
         }
         if (step.isLast() && now.serving() == 1 && !now.obstacle().isEmpty() && !view.hasThirdColour()) {
             add(
-                    view.isRejected() ? OpsLevel.BAD : OpsLevel.WARN,
+                    OpsLevel.WARN,
                     "One failure stops service " + name,
                     "Only one instance of " + view.live() + " serves. Colour " + view.colour()
                             + " does not stand in, because " + now.obstacle(),

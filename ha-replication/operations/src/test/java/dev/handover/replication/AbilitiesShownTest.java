@@ -115,7 +115,7 @@ class AbilitiesShownTest {
         shop.watch(20);
 
         for (String name : shop.names()) {
-            assertThat(shop.verdict(name).headline()).startsWith("Critical. One failure stops service shop.");
+            assertThat(shop.verdict(name).headline()).startsWith("Warning. One failure stops service shop.");
         }
         shop.start("c", "blue");
         shop.watch(15);

@@ -46,6 +46,15 @@ final class Shop implements AutoCloseable {
         Jobs.recurring(node(name), "billing").fixedDelay(Duration.ofSeconds(1)).execute(run -> runs++);
     }
 
+    /** Stops an instance in order. */
+    void stop(String name) {
+        if (colours.containsKey(name)) {
+            colours.get(name).close();
+        }
+        node(name).close();
+        kill(name);
+    }
+
     void kill(String name) {
         cluster.kill(name);
         colours.remove(name);

@@ -44,12 +44,6 @@ public record ReleaseView(
                                 && one.finishing().isEmpty());
     }
 
-    /** Returns whether this instance's colour runs a version that was rejected. */
-    public boolean isRejected() {
-        return instances.stream()
-                .anyMatch(one -> one.colour().equals(colour) && one.standing().equals("rejected"));
-    }
-
     /** Returns whether a further colour has been live before, and so may stand in. */
     public boolean hasThirdColour() {
         return instances.stream()
