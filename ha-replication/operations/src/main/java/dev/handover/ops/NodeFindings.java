@@ -1,5 +1,6 @@
 package dev.handover.ops;
 
+import dev.handover.ops.internal.verdict.Words;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.Redundancy;
@@ -68,6 +69,7 @@ final class NodeFindings {
         if (!now.outage().isEmpty()) {
             String other = view.colour().equals(view.live()) ? "" : view.colour();
             found.add(new Finding(Kind.NO_TRAFFIC, node.id(), name, now.outage(), other));
+            add(OpsLevel.BAD, Words.gone(name), "", now.outage()); // for earlier releases, and for the profile
         } else if (now.serving() == 0) {
             found.add(new Finding(Kind.TRAFFIC_UNSURE, node.id(), name, ""));
         } else if (!now.standIn().isEmpty()) {

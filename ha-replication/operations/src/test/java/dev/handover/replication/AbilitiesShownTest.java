@@ -7,6 +7,8 @@ import dev.handover.event.HaEvent.SwitchStep;
 import dev.handover.ops.OpsVerdict;
 import dev.handover.ops.OpsVerdict.Problem;
 import dev.handover.ops.OpsVerdict.State;
+import dev.handover.ops.internal.verdict.Finding;
+import dev.handover.ops.internal.verdict.FindingsPart;
 import dev.handover.takeover.bluegreen.BlueGreen;
 import dev.handover.takeover.partition.Partitions;
 import java.time.Duration;
@@ -138,6 +140,30 @@ class AbilitiesShownTest {
         shop.watch(16);
 
         assertGone("2 was never live");
+    }
+
+    @Test
+    void shouldTellTheLastReleaseThatTheLiveColourIsGone() {
+        startColours();
+        shop.kill("a");
+        shop.watch(30);
+
+        String title = "The live colour of service shop is gone";
+        HaNode green = shop.node("b");
+        var facts = green.continuity().profiles().internals().knownFacts().orElseThrow();
+        assertThat(FindingsPart.decode(facts.profiles().get(green.id())))
+                .anyMatch(one -> one.kind() == Finding.Kind.CRITICAL && one.subject().equals(title));
+        assertThat(shop.verdict("b").problems()).extracting(Problem::title).containsOnlyOnce(title);
+    }
+
+    @Test
+    void shouldKnowTheLeaseOfAGroupThatHasRestedForLong() {
+        start("a", "b");
+        shop.cluster.simulator.sleep(Duration.ofMinutes(2));
+        shop.cluster.database.stop();
+        shop.watch(13);
+
+        assertThat(shop.verdict("b").summary()).matches("Writes fail. Reads and jobs continue for 1. s more. .*");
     }
 
     @Test

@@ -44,7 +44,7 @@ final class FindingProblems {
     /** Prefers the finding of an idle colour, which knows why it does not stand in. */
     private void traffic(String service, List<Finding> found) {
         Finding best = Collections.max(found, Comparator.comparing(Finding::remedy));
-        problems.add(State.DOWN, "The live colour of service " + service + " is gone")
+        problems.add(State.DOWN, Words.gone(service))
                 .remedy(best.text());
         if (!best.remedy().isEmpty()) {
             String command = "switch --service " + service + " --to " + best.remedy();
@@ -149,7 +149,9 @@ final class FindingProblems {
         Words.alike(seen.findings(kind), Finding::subject).forEach((title, found) -> {
             Finding first = found.get(0);
             String by = title.startsWith("Node " + first.node() + " ") ? "" : "seen on " + Words.nodes(nodes(found));
-            problems.add(state, title, first.text(), by).remedy(first.remedy());
+            if (problems.all.stream().noneMatch(worse -> worse.title().equals(title) && worse.state() == State.DOWN)) {
+                problems.add(state, title, first.text(), by).remedy(first.remedy());
+            }
         });
     }
 

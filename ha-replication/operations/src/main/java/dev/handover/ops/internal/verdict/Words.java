@@ -36,6 +36,11 @@ public final class Words {
         return capital(RiskText.named(noun, names)) + " " + (names.size() == 1 ? one : several);
     }
 
+    /** Returns the title of the problem that a service has no traffic. It is the same in all releases. */
+    public static String gone(String service) {
+        return "The live colour of service " + service + " is gone";
+    }
+
     static String nodes(Collection<NodeId> nodes) {
         return RiskText.named("node", nodes);
     }
