@@ -97,7 +97,7 @@ final class SwitchCommand {
                     .reduce((earlier, later) -> later)
                     .orElse(last);
             output.print(record.describe(withAnswer(result, answer), answered));
-            return kind == State.STATUS && answer.contains(SwitchRequest.PROBLEM) ? ExitCode.PROBLEMS : ExitCode.DONE;
+            return kind == State.STATUS && isDown(answer) ? ExitCode.PROBLEMS : ExitCode.DONE;
         } else if (last == null) {
             throw new RefusedException("service " + service + " has had no switch; begin one with --to");
         }
@@ -185,6 +185,11 @@ final class SwitchCommand {
                                 step.number() >= first && step.to().equals(text) && ofTrials.contains(step.step()));
     }
 
+    /** Only the beginning counts, because the rest has texts of the application. */
+    private static boolean isDown(String answer) {
+        return answer.startsWith(SwitchRequest.DOWN, answer.indexOf(' '));
+    }
+
     private CommandResult withAnswer(CommandResult result, String answer) {
         int way = answer.lastIndexOf(SwitchRequest.WAY_BACK);
         if (way < 0) {
@@ -192,10 +197,11 @@ final class SwitchCommand {
         }
         int warning = answer.lastIndexOf(SwitchRequest.WARNING, way);
         String wayBack = answer.substring(way + SwitchRequest.WAY_BACK.length());
-        String[] state = answer.substring(0, warning < 0 ? way : warning).split(SwitchRequest.PROBLEM, 2);
-        result.with("state", state[0]);
-        if (state.length > 1) {
-            result.with("problem", state[1]);
+        int end = warning < 0 ? way : warning;
+        int problem = isDown(answer) ? answer.lastIndexOf(SwitchRequest.PROBLEM, end) : -1;
+        result.with("state", answer.substring(0, problem < 0 ? end : problem));
+        if (problem >= 0) {
+            result.with("problem", answer.substring(problem + SwitchRequest.PROBLEM.length(), end));
         }
         if (warning >= 0) {
             result.with("warning", answer.substring(warning + SwitchRequest.WARNING.length(), way));

@@ -3,6 +3,7 @@ package dev.handover.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.handover.Await;
+import java.util.stream.Stream;
 import dev.handover.NodeId;
 import dev.handover.TestEnvironment;
 import dev.handover.TestThread;
@@ -137,6 +138,29 @@ class SwitchCommandTest {
                 assertThat(cluster.admin("status").out())
                         .startsWith("Down. The live colour of service orders is gone")
                         .contains("raffic fail", reason, remedy);
+            }
+        }
+    }
+
+    @Test
+    void shouldNotTakeTheReasonOfAnAbortForAnOutage() throws Exception {
+        try (AdminCluster cluster =
+                new AdminCluster(SimulatedTests.directory()).withStore(List.of("--voters", voters))) {
+            cluster.start("a", "b", "c");
+            BlueGreen blue = start(cluster.node("a"), "blue");
+            Await.until("blue is live", blue::isLive);
+            try (BlueGreen green = start(cluster.node("b"), "green")) {
+                Await.until(
+                        "green is ready", () -> Await.get(green.check("green")).isEmpty());
+                Await.get(blue.begin(blue.plan("green").withApprovalBefore(Duration.ofHours(1), SwitchStep.SWITCH)));
+                String reason = "status 500; problem: no stock";
+                Await.get(blue.abort(reason));
+                Await.until("the switch has ended", () -> Stream.of(blue, green)
+                        .allMatch(one -> one.status().step() == SwitchStep.ABORTED));
+
+                Ran shown = ask("orders");
+                assertThat(shown.code()).isZero();
+                assertThat(shown.out()).contains(reason);
             }
         }
     }

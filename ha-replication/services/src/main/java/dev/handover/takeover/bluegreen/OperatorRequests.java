@@ -115,8 +115,8 @@ final class OperatorRequests {
                 ? ""
                 : ". To make " + status.colour() + " live: ha-admin switch --service " + instance.service() + " --to "
                         + status.colour();
-        return Objects.toString(status.live(), "no colour") + " is live"
-                + (outage.isEmpty() ? "" : ", but does not serve")
+        return Objects.toString(status.live(), "no colour")
+                + (outage.isEmpty() ? " is live" : SwitchRequest.DOWN)
                 + (status.step() == null
                         ? ""
                         : "; switch to " + status.to() + ": " + status.step() + ", " + status.reason())

@@ -14,6 +14,9 @@ public record SwitchRequest(UUID id, State state, String text) {
     public static final String WARNING = "; warning: ";
 
     public static final String PROBLEM = "; problem: ";
+    /** Follows the first word, the live colour. Only then does the answer have a {@link #PROBLEM}. */
+    public static final String DOWN = " is live, but does not serve";
+
     public static final String WAY_BACK = "; the way back is ";
     public static final String CLOSED = "closed: ";
     /** Part of a refusal that ends when a deployment has started. */
