@@ -40,8 +40,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives the answers of the nodes to the rules that also form the verdict of the operations page. */
 final class ClusterVerdict {
-    private static final String ENDED = "no process listens there";
-
     private final List<Finding> findings = new ArrayList<>();
     private final Map<GroupId, Configuration> configurations = new TreeMap<>();
     private final Set<NodeId> ended = new TreeSet<>();
@@ -69,7 +67,7 @@ final class ClusterVerdict {
             if (silence == null) {
                 findings.addAll(report(replica, stored, replicas, missing).findings());
                 addOthers(replica, stored);
-            } else if (silence.contains(ENDED)) {
+            } else if (replica.hasEnded()) {
                 ended.add(node);
             } else {
                 silent.putIfAbsent(node, silence);

@@ -1,5 +1,6 @@
 package dev.handover.admin;
 
+import java.net.ConnectException;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Registration;
@@ -110,7 +111,7 @@ final class Nodes implements Closeable {
     }
 
     /** The status that a node reports for its replica of a group, or the reason why it does not answer. */
-    record Status(Member member, GroupId group, Map<String, String> fields, @Nullable String problem) {
+    record Status(Member member, GroupId group, Map<String, String> fields, @Nullable String problem, boolean hasEnded) {
         String field(String name) {
             return fields.getOrDefault(name, "");
         }
@@ -213,6 +214,7 @@ final class Nodes implements Closeable {
     private List<Status> statuses(Member member, Collection<GroupId> groups) {
         List<Status> statuses = new ArrayList<>();
         String silence = null;
+        boolean hasEnded = false;
         for (GroupId group : groups) {
             if (!member.logs().containsKey(group)) {
                 continue;
@@ -227,9 +229,10 @@ final class Nodes implements Closeable {
                 } catch (IOException e) {
                     problem = e.getMessage();
                     silence = problem;
+                    hasEnded = e.getCause() != null && e.getCause().getCause() instanceof ConnectException;
                 }
             }
-            statuses.add(new Status(member, group, fields, problem));
+            statuses.add(new Status(member, group, fields, problem, hasEnded));
         }
         return statuses;
     }

@@ -13,12 +13,24 @@ import org.jspecify.annotations.Nullable;
  *
  * @param voters the nodes that vote, sorted
  * @param missing the voters that do not answer, each with the reason, for people
+ * @param disconnected those of the missing voters with which there is no connection
+ * @param recoveryInterrupted whether a voter is missing because a recovery has not ended
  */
-public record VoterStatus(List<NodeId> voters, SortedMap<NodeId, String> missing) {
+public record VoterStatus(
+        List<NodeId> voters,
+        SortedMap<NodeId, String> missing,
+        List<NodeId> disconnected,
+        boolean recoveryInterrupted) {
     /** Copies the collections. */
     public VoterStatus {
         voters = List.copyOf(voters);
         missing = Collections.unmodifiableSortedMap(new TreeMap<>(missing));
+        disconnected = List.copyOf(disconnected);
+    }
+
+    /** Creates a status that has the reasons only in words. */
+    public VoterStatus(List<NodeId> voters, SortedMap<NodeId, String> missing) {
+        this(voters, missing, List.of(), false);
     }
 
     /** Returns whether most voters answer. */
@@ -64,7 +76,7 @@ public record VoterStatus(List<NodeId> voters, SortedMap<NodeId, String> missing
     // Written out, because generating the implicit methods would slow the start.
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof VoterStatus that && voters.equals(that.voters) && missing.equals(that.missing);
+        return other instanceof VoterStatus that && voters.equals(that.voters) && missing.equals(that.missing) && disconnected.equals(that.disconnected) && recoveryInterrupted == that.recoveryInterrupted;
     }
 
     @Override

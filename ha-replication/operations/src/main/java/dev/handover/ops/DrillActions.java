@@ -51,6 +51,13 @@ final class DrillActions {
         return List.of(new OpsItem(ALL, ALL, level, state, new TreeMap<>(), String.join("\n", lines)));
     }
 
+    /** Returns whether a drill that was not passed holds further ones back, and not a stop of all automatic actions. */
+    static boolean awaitAcknowledgement(HaNode node) {
+        Drills drills = drills(node);
+        DrillStatus status = drills == null ? null : drills.knownStatus();
+        return status != null && !status.stopped() && status.missed() != null;
+    }
+
     private static String state(DrillStatus status, boolean isHeld) {
         if (status.stopped()) {
             return "stopped";

@@ -54,6 +54,10 @@ final class NodeFindings {
         node.duplicateNodes().values().forEach(text -> all.found.add(new Finding(Kind.DUPLICATE, node.id(), "", text)));
         node.continuity().dependencies().list().forEach(all::dependency);
         items.stream().filter(item -> item.level() != OpsLevel.OK).forEach(all::item);
+        if (DrillActions.awaitAcknowledgement(node)) {
+            String remedy = "Find the cause. Then run 'ha-admin drills acknowledge'.";
+            all.add(OpsLevel.WARN, "A drill was not passed", "", remedy);
+        }
         elections.forEach(all::election);
         BreakerSwitches.of(node).current().forEach(one -> all.found.add(Finding.switched(node.id(), one)));
         all.views.forEach(all::service);
@@ -205,12 +209,7 @@ final class NodeFindings {
                         "Bring the receiver back. The leader's log says why its sender fails.");
             case "error budgets" ->
                 add(level, "Error budget " + name + " is " + item.state(), "", "Look at the incidents.");
-            case "drills" -> {
-                if (!item.state().equals("stopped")) { // that is in the records of the cluster
-                    add(level, "A drill was not passed", "", "Find the cause. Then run 'ha-admin drills acknowledge'.");
-                }
-            }
-            case "actions of the application" -> {} // in the records of the cluster
+            case "drills", "actions of the application" -> {} // in the records of the cluster
             default -> {
                 if (!failing.contains(name.replaceFirst("/.*", ""))) {
                     other(item);

@@ -1,5 +1,6 @@
 package dev.handover.replication.voters.internal;
 
+import java.util.ArrayList;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.coordination.Reachability;
@@ -150,13 +151,19 @@ final class VoterMonitor {
                 ? setting
                 : known.seats().stream().map(VoterList.Seat::node).toList();
         TreeMap<NodeId, String> missing = new TreeMap<>();
+        List<NodeId> disconnected = new ArrayList<>();
+        boolean isInterrupted = false;
         for (NodeId voter : voters) {
             String reason = whyItIsMissing(voter);
             if (!reason.isEmpty()) {
                 missing.put(voter, withArguments.apply(reason));
             }
+            if (reason.equals(VoterReasons.NOT_CONNECTED)) {
+                disconnected.add(voter);
+            }
+            isInterrupted |= reason.equals(VoterReasons.INTERRUPTED);
         }
-        return new VoterStatus(voters, missing);
+        return new VoterStatus(voters, missing, disconnected, isInterrupted);
     }
 
     /** Returns an empty text if the voter answers. */

@@ -1,5 +1,6 @@
 package dev.handover.replication.admin.internal;
 
+import java.net.ConnectException;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Registration;
@@ -125,7 +126,8 @@ public final class AdminClient implements AutoCloseable {
      * @return the names and values of the answer, in its order
      * @throws AdminRefusedException if the node has refused the request; nothing was changed
      * @throws IOException if the node cannot be reached, does not answer in time, or has failed to execute the request;
-     *     the message says which. Without an answer, the request may have been executed
+     *     the message says which, and the cause is a {@link ConnectException} if its process has ended. Without an
+     *     answer, the request may have been executed
      * @throws IllegalArgumentException if the node was not given to the constructor
      */
     public Map<String, String> ask(NodeId node, GroupId group, AdminVerb verb, String argument) throws IOException {
@@ -230,16 +232,15 @@ public final class AdminClient implements AutoCloseable {
 
         @Override
         public void refused(NodeId peer) {
-            fail(peer, "no process listens there");
+            fail(peer, new ConnectException("no process listens there"));
         }
 
         @Override
         public void rejected(NodeId peer, String reason) {
-            fail(peer, reason);
+            fail(peer, new IOException(reason));
         }
 
-        private void fail(NodeId peer, String reason) {
-            IOException failure = new IOException(reason);
+        private void fail(NodeId peer, IOException failure) {
             CompletableFuture<Void> connection = connections.get(peer);
             if (connection != null) {
                 connection.completeExceptionally(failure);

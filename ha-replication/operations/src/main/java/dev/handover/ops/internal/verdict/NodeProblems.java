@@ -6,7 +6,6 @@ import dev.handover.ops.OpsVerdict.State;
 import dev.handover.ops.internal.verdict.Finding.Kind;
 import dev.handover.ops.internal.verdict.GroupState.Cause;
 import dev.handover.ops.internal.verdict.GroupState.Service;
-import dev.handover.replication.recovery.internal.RecoverLine;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
@@ -206,7 +205,7 @@ final class NodeProblems {
         SortedSet<NodeId> mute =
                 new TreeSet<>(voters == null ? List.of() : voters.missing().keySet());
         mute.removeAll(missing);
-        if (voters != null && !voters.canDecide() && voters.problem().contains(RecoverLine.INTERRUPTED)) {
+        if (voters != null && !voters.canDecide() && voters.recoveryInterrupted()) {
             add(down, List.of(), true, "A recovery was interrupted", NO_FAILOVER)
                     .remedy("Run it again, with the options that it had.")
                     .command(Words.capital(Words.RUN_RECOVER), seen.recover(List.of()));

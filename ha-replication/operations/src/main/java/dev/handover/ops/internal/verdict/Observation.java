@@ -50,19 +50,12 @@ public record Observation(
         StoreDescription store,
         boolean hasDisposableGroups) {
 
-    private static final String NOT_CONNECTED = "not connected";
-
     boolean isUp(NodeId node) {
         VoterStatus voters = facts.voters();
-        boolean isCut = voters != null && NOT_CONNECTED.equals(voters.missing().get(node));
-        boolean votes = voters != null
-                && voters.voters().contains(node)
-                && !voters.missing().containsKey(node);
-        return reached.contains(node) || (!ended.contains(node) && !isCut && (votes || isAnnounced(node)));
-    }
-
-    private boolean isAnnounced(NodeId node) {
-        return facts.members().containsKey(node);
+        boolean isCut = voters != null && voters.disconnected().contains(node);
+        boolean votes = voters != null && isVoter(node) && !voters.missing().containsKey(node);
+        boolean isAnnounced = facts.members().containsKey(node);
+        return reached.contains(node) || (!ended.contains(node) && !isCut && (votes || isAnnounced));
     }
 
     boolean isVoter(NodeId node) {
