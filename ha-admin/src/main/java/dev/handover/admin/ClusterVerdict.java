@@ -1,5 +1,6 @@
 package dev.handover.admin;
 
+import dev.handover.ops.internal.verdict.Problems;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -122,17 +123,15 @@ final class ClusterVerdict {
 
     /** Reads the profiles and the records, and returns the verdict on the groups that were added. */
     OpsVerdict form(ConfigurationStore store, List<Member> members, ServiceState service) {
-        List<Problem> blindSpots = new ArrayList<>();
+        Problems blindSpots = new Problems();
         if (!service.problem().isEmpty()) {
-            blindSpots.add(
-                    new Problem(State.UNKNOWN, "The jobs or switches cannot be read", service.problem(), "", "", ""));
+            blindSpots.quote(State.UNKNOWN, "The jobs or switches cannot be read", service.problem());
         }
         Continuity records = null;
         try {
             records = Store.answer(Continuity.readAll(store), store);
         } catch (IOException e) {
-            String reason = Objects.toString(e.getMessage());
-            blindSpots.add(new Problem(State.UNKNOWN, "The risks cannot be read", reason, "", "", ""));
+            blindSpots.quote(State.UNKNOWN, "The risks cannot be read", Objects.toString(e.getMessage()));
         }
         ClusterFacts read =
                 records == null ? null : records.profiles().internals().facts();
@@ -163,7 +162,7 @@ final class ClusterVerdict {
         findings.sort(Comparator.comparing(Finding::node));
         if (configurations.isEmpty()
                 && members.stream().allMatch(member -> member.logs().isEmpty())) {
-            blindSpots.add(Verdicts.withoutGroups());
+            Verdicts.withoutGroups(blindSpots);
         }
         silent.keySet().removeAll(ended);
         Function<NodeId, String> hosts = HostNames.of(facts.profiles().values(), Map.of(), Map.of());

@@ -1,5 +1,6 @@
 package dev.handover.ops;
 
+import java.time.Instant;
 import dev.handover.ops.internal.verdict.Words;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
@@ -151,13 +152,9 @@ final class NodeFindings {
             found.add(new Finding(Kind.NO_WRITES, node.id(), group.value(), "", "", status.epoch(), 0));
         }
         if (isAway && reserves.leaseLeft() != null) {
-            long until = node.internals()
-                    .environment()
-                    .now()
-                    .plus(reserves.leaseLeft())
-                    .toEpochMilli();
-            found.add(
-                    new Finding(Kind.LEASE_ENDS, node.id(), group.value(), store.detail(), "", status.epoch(), until));
+            Instant now = node.internals().environment().now();
+            long end = now.plus(reserves.leaseLeft()).toEpochMilli();
+            found.add(new Finding(Kind.LEASE_ENDS, node.id(), group.value(), store.detail(), "", status.epoch(), end));
         }
     }
 
@@ -220,18 +217,13 @@ final class NodeFindings {
 
     private void other(OpsItem item) {
         String remedy = "Check the service behind it.";
-        if (item.kind().equals("guards")) {
-            add(item.level(), "Guard " + item.name() + " refuses calls", "", remedy);
-        } else if (item.kind().equals("listeners")) {
-            add(
-                    item.level(),
-                    "Listener " + item.name() + " does not consume",
-                    item.detail(),
-                    "Check its broker and the log of the instance. Restart the instance if the listener has stopped.");
-        } else if (item.kind().equals("endpoints")) {
-            add(item.level(), "Endpoint " + item.name() + " is left out", "", remedy);
-        } else {
-            add(item.level(), item.name() + " (" + item.kind() + ") needs attention", "State: " + item.state(), "");
+        String broker = "Check its broker and the log of the instance. Restart the instance if the listener has stopped.";
+        String name = item.name();
+        switch (item.kind()) {
+            case "guards" -> add(item.level(), "Guard " + name + " refuses calls", "", remedy);
+            case "endpoints" -> add(item.level(), "Endpoint " + name + " is left out", "", remedy);
+            case "listeners" -> add(item.level(), "Listener " + name + " does not consume", item.detail(), broker);
+            default -> add(item.level(), name + " (" + item.kind() + ") needs attention", "State: " + item.state(), "");
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.handover.ops;
 
+import dev.handover.ops.internal.verdict.Problems;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -189,12 +190,12 @@ final class NodeVerdict implements AutoCloseable {
         live.values().forEach(findings::addAll);
         Set<NodeId> reporting = new TreeSet<>(live.keySet());
         reporting.add(node.id());
-        List<Problem> blindSpots = new ArrayList<>();
+        Problems blindSpots = new Problems();
         if (paused) {
-            blindSpots.add(unknown("This process was suspended until a moment ago", "What it knows may be old.", ""));
+            blindSpots.quote(State.UNKNOWN, "This process was suspended until a moment ago", "What it knows may be old.");
         }
         if (facts.configurations().isEmpty() && node.groups().isEmpty() && !hasElections) {
-            blindSpots.add(Verdicts.withoutGroups());
+            Verdicts.withoutGroups(blindSpots);
         }
         List<GroupId> starting = node.groups().stream()
                 .filter(group -> !facts.configurations().containsKey(group))
@@ -202,10 +203,10 @@ final class NodeVerdict implements AutoCloseable {
                         .noneMatch(member -> member.logs().containsKey(group)))
                 .toList();
         if (!starting.isEmpty()) {
-            blindSpots.add(unknown(Words.subject("group", starting, "is", "are") + " starting", "", ""));
+            blindSpots.quote(State.UNKNOWN, Words.subject("group", starting, "is", "are") + " starting", "");
         }
         if (read != null && !isCurrent || read == null && source.isOn()) {
-            blindSpots.add(unknown("The reports of the nodes are being read", "This usually takes a moment.", ""));
+            blindSpots.quote(State.UNKNOWN, "The reports of the nodes are being read", "This usually takes a moment.");
         } else if (facts.storeProblem().isEmpty()) {
             addReports(facts, reporting, findings, blindSpots);
         } else { // The reports are old. A fault lasts until a restart, which needs the store.
@@ -216,6 +217,9 @@ final class NodeVerdict implements AutoCloseable {
                     .forEach(findings::add);
         }
         findings.sort(Comparator.comparing(Finding::node));
+        SortedMap<NodeId, String> silent = new TreeMap<>();
+        peers.silent().forEach(peer -> silent.put(peer, "its process may be paused, or its host may be gone"));
+        silent.keySet().retainAll(facts.members().keySet());
         return new Observation(
                 node.id(),
                 facts,
@@ -223,7 +227,7 @@ final class NodeVerdict implements AutoCloseable {
                 findings,
                 reached,
                 Set.of(),
-                silent(facts),
+                silent,
                 blindSpots,
                 reporting,
                 jobs,
@@ -236,14 +240,6 @@ final class NodeVerdict implements AutoCloseable {
                 HostNames.of(facts.profiles().values(), Map.of(), formerHosts),
                 node.internals().store(),
                 false);
-    }
-
-    private SortedMap<NodeId, String> silent(ClusterFacts facts) {
-        SortedMap<NodeId, String> silent = new TreeMap<>();
-        peers.silent().stream()
-                .filter(facts.members()::containsKey)
-                .forEach(peer -> silent.put(peer, "its process may be paused, or its host may be gone"));
-        return silent;
     }
 
     /** Returns what was read, with what this node knows now, and adds the nodes that its replicas are connected to. */
@@ -287,7 +283,7 @@ final class NodeVerdict implements AutoCloseable {
     }
 
     private void addReports(
-            ClusterFacts facts, Set<NodeId> reporting, List<Finding> findings, List<Problem> blindSpots) {
+            ClusterFacts facts, Set<NodeId> reporting, List<Finding> findings, Problems blindSpots) {
         SortedSet<NodeId> mute = new TreeSet<>();
         for (Member member : facts.members().values()) {
             Profile profile = facts.profiles().get(member.node());
@@ -300,16 +296,11 @@ final class NodeVerdict implements AutoCloseable {
             }
         }
         if (!mute.isEmpty()) {
-            blindSpots.add(unknown(
-                    Words.subject("node", mute, "does not report its", "do not report their") + " state to this page",
-                    "A node does so some seconds after its start, unless it has no operations"
-                            + " page, or records no failovers.",
-                    facts.admin("status")));
+            String title = Words.subject("node", mute, "does not report its", "do not report their");
+            String detail = "A node does so some seconds after its start, unless it has no operations page, or records"
+                    + " no failovers.";
+            blindSpots.quote(State.UNKNOWN, title + " state to this page", detail).command("Ask all nodes:", facts.admin("status"));
         }
-    }
-
-    private static Problem unknown(String title, String detail, String command) {
-        return new Problem(State.UNKNOWN, title, detail, "", command.isEmpty() ? "" : "Ask all nodes:", command);
     }
 
     @Override

@@ -61,8 +61,10 @@ class VoterReasonsTest {
         hear(B, new UUID(9, 1), null, false);
         hear(C, new UUID(9, 2), null, false);
         assertThat(status(LIST).problem()).contains("has lost its voter's file").doesNotContain("was interrupted");
+        assertThat(status(LIST).recoveryInterrupted()).isFalse();
 
         hear(A, new UUID(9, 3), null, false);
+        assertThat(status(LIST).recoveryInterrupted()).isTrue();
         assertThat(status(LIST).problem())
                 .contains("a recovery was interrupted; run it again")
                 .doesNotContain("_voter back", "Start the missing");

@@ -1,5 +1,6 @@
 package dev.handover.ops.internal.verdict;
 
+import java.util.stream.Stream;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -207,11 +208,9 @@ final class GroupState {
         return findings.stream().filter(finding -> finding.kind() == kind).toList();
     }
 
-    /** Returns the leader according to the configuration, if it works and leads on this site. */
-    Optional<NodeId> leader() {
-        return configuration == null || service == Service.NO_LEADER
-                ? Optional.empty()
-                : Optional.of(configuration.leader().node()).filter(copies::contains);
+    /** Returns whether this working copy leads. */
+    boolean isLedBy(NodeId node) {
+        return configuration != null && service != Service.NO_LEADER && configuration.leader().node().equals(node);
     }
 
     Cause cause() {
@@ -248,11 +247,8 @@ final class GroupState {
 
     /** Returns whether the in-sync set is limited, and has as many working replicas as one of them wants. */
     boolean isFull() {
-        return copies.stream().anyMatch(node -> limit(node) <= copies.size());
-    }
-
-    private int limit(NodeId node) {
-        Member member = seen.facts().members().get(node);
-        return member == null ? Integer.MAX_VALUE : ReplicaLimits.of(member.attributes());
+        return copies.stream()
+                .flatMap(node -> Stream.ofNullable(seen.facts().members().get(node)))
+                .anyMatch(member -> ReplicaLimits.of(member.attributes()) <= copies.size());
     }
 }

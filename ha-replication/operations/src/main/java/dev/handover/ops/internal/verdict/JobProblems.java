@@ -82,22 +82,16 @@ public final class JobProblems {
     }
 
     /** Jobs in the same condition are one problem, which has the details of the first. */
-    static List<Problem> of(Observation seen) {
-        Map<List<Object>, List<JobStatus>> alike = seen.jobs().stream()
-                .filter(job -> !job.removed() && level(job) != OpsLevel.OK)
-                .collect(Collectors.groupingBy(
-                        job -> List.of(level(job), hangs(job), job.paused() != null, isOverdue(job)),
-                        LinkedHashMap::new,
-                        Collectors.toList()));
-        return alike.values().stream()
-                .map(jobs -> problem(
-                        seen,
-                        jobs.get(0),
-                        jobs.stream().map(job -> name(job, seen.jobs())).toList()))
-                .toList();
+    static void addAll(Observation seen, Problems problems) {
+        Words.inOrder(
+                        seen.jobs().stream().filter(job -> !job.removed() && level(job) != OpsLevel.OK),
+                        job -> List.of(level(job), hangs(job), job.paused() != null, isOverdue(job)))
+                .forEach(alike -> add(seen, alike, problems));
     }
 
-    private static Problem problem(Observation seen, JobStatus job, List<String> names) {
+    private static void add(Observation seen, List<JobStatus> alike, Problems problems) {
+        JobStatus job = alike.get(0);
+        List<String> names = alike.stream().map(one -> name(one, seen.jobs())).toList();
         State state = level(job) == OpsLevel.BAD ? State.CRITICAL : State.WARNING;
         String first = names.size() == 1 ? "" : names.get(0) + ": ";
         String id = job.id().matches("[\\w./-]+") ? job.id() : "'" + job.id().replace("'", "'\\''") + "'";
@@ -107,43 +101,31 @@ public final class JobProblems {
                 ? "The job has moved, and a run ignores its interrupt (on " + host(seen, hangsOn) + ")"
                 : run == null ? null : "A run has passed its time limit and ignores its interrupt" + where(seen, run);
         if (hangs(job) && hanging != null) {
-            return new Problem(
-                    state,
-                    Words.subject("job", names, "hangs", "hang"),
-                    first + hanging + ". No other can begin.",
-                    (hangsOn == null ? "" : "If the run still makes progress, let it end. Otherwise: ")
-                            + "Take a thread dump of that instance, and kill it. Give the job's sockets time-outs.",
-                    "",
-                    "");
+            String wait = hangsOn == null ? "" : "If the run still makes progress, let it end. Otherwise: ";
+            String title = Words.subject("job", names, "hangs", "hang");
+            problems.quote(state, title, first + hanging + ". No other can begin.")
+                    .remedy(wait + "Take a thread dump of that instance, and kill it. Give the job's sockets time-outs");
         } else if (job.paused() != null) {
-            return new Problem(
-                    state,
-                    Words.subject("job", names, "is", "are") + " paused",
-                    first + "It was paused by " + job.paused().user() + ".",
-                    "Resume it when it may run again.",
-                    "",
-                    seen.admin("job resume " + id));
+            String detail = first + "It was paused by " + job.paused().user() + ".";
+            problems.quote(state, Words.subject("job", names, "is paused", "are paused"), detail)
+                    .remedy("Resume it when it may run again.")
+                    .command("", seen.admin("job resume " + id));
         } else if (isOverdue(job)) {
-            return new Problem(
-                    state,
-                    Words.subject("job", names, "is", "are") + " overdue",
-                    "A run has been due for more than ten minutes.",
-                    job.running()
-                            ? "Its last run has not ended. If it hangs, kill that instance, and give the job a time limit."
-                            : "Start an instance that has the job, and read its log.",
-                    "Only if a release has removed the job:",
-                    seen.admin("job forget " + id));
+            String remedy = job.running()
+                    ? "Its last run has not ended. If it hangs, kill that instance, and give the job a time limit."
+                    : "Start an instance that has the job, and read its log.";
+            String title = Words.subject("job", names, "is overdue", "are overdue");
+            problems.add(state, title, "A run has been due for more than ten minutes.")
+                    .remedy(remedy)
+                    .command("Only if a release has removed the job:", seen.admin("job forget " + id));
+        } else {
+            String title = state == State.WARNING
+                    ? Words.subject("job", names, "has failed", "have failed")
+                    : Words.subject("job", names, "keeps failing", "keep failing");
+            problems.quote(state, title, run == null ? "" : first + error(run) + where(seen, run))
+                    .remedy(remedy(job, run == null ? "" : run.version()))
+                    .command("Then run it again, on the page or with:", seen.admin("job run " + id));
         }
-
-        return new Problem(
-                state,
-                state == State.WARNING
-                        ? Words.subject("job", names, "has", "have") + " failed"
-                        : Words.subject("job", names, "keeps", "keep") + " failing",
-                run == null ? "" : first + error(run) + where(seen, run),
-                remedy(job, run == null ? "" : run.version()),
-                "Then run it again, on the page or with:",
-                seen.admin("job run " + id));
     }
 
     private static String remedy(JobStatus job, String failingVersion) {

@@ -64,7 +64,7 @@ final class NodePicture {
         } else if (group.faulted.contains(node)) {
             return "stopped";
         } else if (group.copies.contains(node)) {
-            return group.leader().filter(node::equals).isPresent() ? "leads" : "in sync";
+            return group.isLedBy(node) ? "leads" : "in sync";
         } else if (!group.joined.contains(node)) {
             return "";
         } else if (group.service == Service.FOLLOWS) {

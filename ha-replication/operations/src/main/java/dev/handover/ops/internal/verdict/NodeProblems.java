@@ -1,5 +1,6 @@
 package dev.handover.ops.internal.verdict;
 
+import java.util.ArrayList;
 import dev.handover.NodeId;
 import dev.handover.coordination.VoterStatus;
 import dev.handover.ops.OpsVerdict.State;
@@ -35,21 +36,15 @@ final class NodeProblems {
         this.seen = seen;
         this.groups = groups;
         this.problems = problems;
-        for (GroupState group : this.groups) {
-            for (NodeId node : group.absent) {
-                (isMissed(node, group) ? missing : left).add(node);
-            }
+        for (GroupState group : groups) {
+            boolean needsAll = group.service == Service.REFUSES || (group.copyCount() < ENOUGH && !group.isFull());
+            group.absent.forEach(node -> (needsAll || group.awaited.contains(node) ? missing : left).add(node));
         }
         VoterStatus voters = seen.facts().voters();
         if (voters != null) {
             voters.missing().keySet().stream().filter(node -> !seen.isUp(node)).forEach(missing::add);
         }
         left.removeAll(missing);
-    }
-
-    private static boolean isMissed(NodeId node, GroupState group) {
-        int copies = group.copyCount();
-        return group.awaited.contains(node) || group.service == Service.REFUSES || (copies < ENOUGH && !group.isFull());
     }
 
     /** Returns the nodes that are not up, and without which the cluster has less reserve. */
@@ -82,10 +77,8 @@ final class NodeProblems {
         store();
         behind();
         if (!left.isEmpty()) {
-            problems.add(
-                    State.NOTICE,
-                    Words.subject("node", left, "has", "have") + " left",
-                    "the groups have enough copies");
+            String title = Words.subject("node", left, "has left", "have left");
+            problems.add(State.NOTICE, title, "the groups have enough copies");
             removal(left);
         }
     }
@@ -102,26 +95,20 @@ final class NodeProblems {
         String votes = blocksStore
                 ? "most voters are missing, so " + NO_FAILOVER
                 : isFragile ? "if another voter fails, " + NO_FAILOVER : "";
+        List<String> hosts = missing.stream().map(seen.hosts()).sorted().toList();
         String title = seen.isDisposable()
-                ? Words.subject(
-                                "instance",
-                                missing.stream().map(seen.hosts()).sorted().toList(),
-                                "was",
-                                "were") + " lost"
-                : Words.subject("node", missing, "is", "are") + " missing";
+                ? Words.subject("instance", hosts, "was lost", "were lost")
+                : Words.subject("node", missing, "is missing", "are missing");
         add(down, reduced, isFragile, title, votes);
-        String they = one ? "it" : "they";
         if (seen.isDisposable()) {
-            problems.remedy(
-                    down.isEmpty()
-                            ? START
-                            : "If " + they + (one ? " has" : " have") + " ended, the groups continue by themselves, by"
-                                    + " default within 45 s. Otherwise, restore the network between the instances.");
+            String wait = "If " + (one ? "it has" : "they have") + " ended, the groups continue by themselves, by"
+                    + " default within 45 s. Otherwise, restore the network between the instances.";
+            problems.remedy(down.isEmpty() ? START : wait);
             return;
         }
         problems.remedy(
                 "Start " + Words.nodes(missing) + hosts() + ", or restore the network to " + (one ? "it." : "them.")
-                        + (blocksStore ? " While " + they + " can return, restart no other node." : ""));
+                        + (blocksStore ? " While " + (one ? "it" : "they") + " can return, restart no other node." : ""));
         if (blocksStore || down.stream().anyMatch(group -> group.service != Service.REFUSES)) {
             String command = seen.recover(missing);
             problems.command(Words.ifLost(one ? "its data" : "their data", command), command);
@@ -162,22 +149,17 @@ final class NodeProblems {
     /** Adds a cause with its effects: the groups that it has stopped, and those that have fewer copies. */
     private Problems add(
             List<GroupState> down, List<GroupState> reduced, boolean isCritical, String title, String... more) {
-        State serving =
-                isCritical || reduced.stream().anyMatch(NodeProblems::hasLastCopy) ? State.CRITICAL : State.WARNING;
-        State state = down.isEmpty() ? serving : State.DOWN;
-        return problems.add(state, title, Words.services(down), copies(reduced), Words.sentences(more));
-    }
-
-    private static boolean hasLastCopy(GroupState group) {
-        return group.copyCount() == (group.service == Service.FOLLOWS ? 0 : 1);
-    }
-
-    /** Returns how many copies the groups have left. */
-    private static String copies(List<GroupState> reduced) {
-        return Words.alike(reduced, GroupState::copyCount).entrySet().stream()
-                .map(each -> Words.groups(each.getValue(), "has ", "have ")
-                        + (each.getKey() == 1 ? "only one copy" : each.getKey() + " copies") + " left.")
-                .collect(Collectors.joining(" "));
+        boolean hasLastCopy =
+                reduced.stream().anyMatch(group -> group.copyCount() == (group.service == Service.FOLLOWS ? 0 : 1));
+        State state = !down.isEmpty() ? State.DOWN : isCritical || hasLastCopy ? State.CRITICAL : State.WARNING;
+        List<String> effects = new ArrayList<>();
+        Words.alike(down, group -> group.service)
+                .forEach((service, alike) -> effects.add(Words.groups(alike, service.one, service.several)));
+        Words.alike(reduced, GroupState::copyCount)
+                .forEach((count, alike) -> effects.add(Words.groups(alike, "has ", "have ")
+                        + (count == 1 ? "only one copy" : count + " copies") + " left"));
+        effects.addAll(List.of(more));
+        return problems.add(state, title, effects.toArray(String[]::new));
     }
 
     private void stoppedReplicas() {
@@ -214,7 +196,8 @@ final class NodeProblems {
                     ? NO_FAILOVER
                     : voters.canLoseAnother() ? "" : "if another voter fails, " + NO_FAILOVER;
             String title = Words.subject("voter", mute, "does", "do") + " not vote";
-            String reason = withoutCommand(voters.missing().get(mute.first()));
+            String reason = String.valueOf(voters.missing().get(mute.first())) // the problem has its own command
+                    .replaceFirst("\\. If [^.]* run 'ha-admin recover.*? of that host", "");
             add(down, List.of(), !votes.isEmpty(), title, "voter " + mute.first() + ": " + reason, votes)
                     .remedy("Read the log of " + Words.nodes(mute) + ", and compare the setting voters on all nodes.");
             if (!voters.canDecide()) {
@@ -233,11 +216,6 @@ final class NodeProblems {
             add(down, List.of(), true, node + " does not reach " + seen.store().name(), first.text())
                     .remedy("Restore its network, or stop it.");
         }
-    }
-
-    /** Removes the sentence that advises a recovery, because the problem has its own command. */
-    private static String withoutCommand(@Nullable String reason) {
-        return String.valueOf(reason).replaceFirst("\\. If [^.]* run 'ha-admin recover.*? of that host", "");
     }
 
     private void behind() {

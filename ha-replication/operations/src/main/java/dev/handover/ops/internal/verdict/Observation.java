@@ -42,7 +42,7 @@ public record Observation(
         Set<NodeId> reached,
         Set<NodeId> ended,
         SortedMap<NodeId, String> silent,
-        List<Problem> blindSpots,
+        Problems blindSpots,
         Set<NodeId> reporting,
         List<JobStatus> jobs,
         Set<GroupId> elections,

@@ -6,12 +6,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Collects the problems of a verdict. A remedy and a command belong to the problem that was added last. */
-final class Problems {
+public final class Problems {
     final List<Problem> all = new ArrayList<>();
 
     /** @param details each becomes a sentence, unless it is empty */
     Problems add(State state, String title, String... details) {
-        all.add(new Problem(state, title, Words.sentences(details), "", "", ""));
+        return quote(state, title, Words.sentences(details));
+    }
+
+    /** @param detail stays as it is, because it may begin with a name */
+    public Problems quote(State state, String title, String detail) {
+        all.add(new Problem(state, title, detail, "", "", ""));
         return this;
     }
 
@@ -21,7 +26,7 @@ final class Problems {
         return this;
     }
 
-    void command(String purpose, String line) {
+    public void command(String purpose, String line) {
         Problem last = all.remove(all.size() - 1);
         all.add(new Problem(last.state(), last.title(), last.detail(), last.remedy(), purpose, line));
     }

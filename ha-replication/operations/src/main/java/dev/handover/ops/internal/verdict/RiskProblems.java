@@ -39,12 +39,8 @@ final class RiskProblems {
                     .filter(risk -> risk.kind() == Risk.Kind.ONE_COPY)
                     .forEach(risks::add);
         }
-        Map<List<Object>, List<Risk>> alike = new LinkedHashMap<>();
-        for (Risk risk : risks) {
-            List<Object> key = List.of(risk.kind(), risk.severity(), risk.problem(), risk.remedy());
-            alike.computeIfAbsent(key, any -> new ArrayList<>()).add(risk);
-        }
-        alike.values().forEach(some -> risk(seen, some, problems));
+        Words.inOrder(risks.stream(), risk -> List.of(risk.kind(), risk.severity(), risk.problem(), risk.remedy()))
+                .forEach(alike -> risk(seen, alike, problems));
         if (records != null) {
             records(seen, records, proofs, problems);
         }

@@ -1,5 +1,6 @@
 package dev.handover.ops.internal.verdict;
 
+import dev.handover.NodeId;
 import dev.handover.GroupId;
 import dev.handover.ops.OpsVerdict;
 import dev.handover.ops.OpsVerdict.Node;
@@ -35,9 +36,9 @@ public final class Verdicts {
         ofNodes.addAll();
         new FindingProblems(seen, groups, found).addAll();
         List<Problem> problems = found.all;
-        problems.addAll(JobProblems.of(seen));
+        JobProblems.addAll(seen, found);
         RiskProblems.add(seen, groups, ofNodes::explainsRisks, found);
-        problems.addAll(seen.blindSpots());
+        problems.addAll(seen.blindSpots().all);
         if (abilities.outlooks().containsValue(Outlook.UNSURE)
                 && problems.stream().allMatch(problem -> problem.state() == State.NOTICE)) {
             found.add(State.UNKNOWN, "It is not known whether everything serves")
@@ -46,7 +47,7 @@ public final class Verdicts {
         problems.sort(Comparator.comparing(Problem::state));
         List<Node> nodes = NodePicture.of(seen, groups, ofNodes.missing());
         String service = abilities.isMixed() ? abilities.words() : service(groups);
-        return new OpsVerdict(Words.sentences(service, presence(nodes)), bounded(problems), nodes);
+        return new OpsVerdict(Words.sentences(service, presence(seen, nodes)), bounded(problems), nodes);
     }
 
     /** Returns the names of the groups in which no leader can begin a run. */
@@ -69,10 +70,10 @@ public final class Verdicts {
                 .toList();
     }
 
-    /** Returns the blind spot of a cluster without groups. */
-    public static Problem withoutGroups() {
-        String remedy = "Start the application, or check that this is the right cluster.";
-        return new Problem(State.UNKNOWN, "There is no group", "", remedy, "", "");
+    /** Adds the blind spot of a cluster without groups. */
+    public static void withoutGroups(Problems blindSpots) {
+        blindSpots.add(State.UNKNOWN, "There is no group");
+        blindSpots.remedy("Start the application, or check that this is the right cluster.");
     }
 
     private static List<Problem> bounded(List<Problem> problems) {
@@ -112,10 +113,9 @@ public final class Verdicts {
         return groups.stream().filter(group -> group.service == service).count();
     }
 
-    private static String presence(List<Node> nodes) {
-        long up = nodes.stream()
-                .filter(node ->
-                        node.condition().equals("up") || node.condition().equals("draining"))
+    private static String presence(Observation seen, List<Node> nodes) {
+        long up = nodes.stream().map(node -> NodeId.of(node.name()))
+                .filter(node -> seen.isUp(node) && !seen.silent().containsKey(node))
                 .count();
         if (up == 0) {
             return "no node is known to be up";

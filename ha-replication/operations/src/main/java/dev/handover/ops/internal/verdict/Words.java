@@ -1,5 +1,7 @@
 package dev.handover.ops.internal.verdict;
 
+import java.util.stream.Stream;
+import java.util.LinkedHashMap;
 import dev.handover.NodeId;
 import dev.handover.continuity.internal.risk.RiskText;
 import dev.handover.replication.recovery.internal.RecoverLine;
@@ -53,16 +55,14 @@ public final class Words {
         return capital(groups(groups)) + " " + (groups.size() == 1 ? one : several);
     }
 
-    /** Returns a sentence for each kind of service, such as {@code Group orders has no leader.} */
-    static String services(Collection<GroupState> groups) {
-        return alike(groups, group -> group.service).entrySet().stream()
-                .map(each -> groups(each.getValue(), each.getKey().one, each.getKey().several) + ".")
-                .collect(Collectors.joining(" "));
-    }
-
     /** Sorts things into those of which one sentence can speak. */
     static <T, K extends Comparable<K>> Map<K, List<T>> alike(Collection<T> things, Function<T, K> key) {
         return things.stream().collect(Collectors.groupingBy(key, TreeMap::new, Collectors.toList()));
+    }
+
+    /** Does the same for keys without an order. */
+    static <T> Collection<List<T>> inOrder(Stream<T> things, Function<T, List<Object>> key) {
+        return things.collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList())).values();
     }
 
     /** Returns the texts that are not empty, each as a sentence. */
