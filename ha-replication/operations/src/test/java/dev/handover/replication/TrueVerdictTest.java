@@ -70,6 +70,7 @@ class TrueVerdictTest {
         private final SplittableRandom random;
         private final Set<String> checked;
         private final boolean hasColours;
+        private final boolean writesThrough;
         private final List<String> steps = new ArrayList<>();
 
         /** The colour of each instance that was killed and is not replaced. */
@@ -78,6 +79,7 @@ class TrueVerdictTest {
         private int started;
         private boolean hasSwitched;
         private boolean isDisturbed;
+        private boolean mayHaveLostWrites;
 
         Life(Shop shop, long seed, Set<String> checked) {
             this.shop = shop;
@@ -87,7 +89,13 @@ class TrueVerdictTest {
             cluster.disposable = seed % 4 != 0;
             cluster.voters = seed % 8 == 0 ? WatchedCluster.VOTERS : null;
             hasColours = random.nextBoolean();
-            steps.add("seed " + seed + (cluster.disposable ? ", disposable" : ", disks"));
+            writesThrough = !cluster.disposable || seed % 3 != 0;
+            boolean restartsQuickly = writesThrough && seed % 5 == 0;
+            if (cluster.disposable) {
+                cluster.settings = node -> node.writeThrough(writesThrough).quickRestart(restartsQuickly);
+            }
+            String kind = "disposable, write-through " + writesThrough + ", quick restart " + restartsQuickly;
+            steps.add("seed " + seed + ", " + (cluster.disposable ? kind : "disks"));
         }
 
         void run() {
@@ -147,6 +155,7 @@ class TrueVerdictTest {
         private void kill(String name) {
             killed.put(name, hasColours ? shop.colours.get(name).status().colour() : null);
             shop.kill(name);
+            mayHaveLostWrites |= !writesThrough;
         }
 
         /** The switch may be refused, and may be aborted. */
@@ -225,7 +234,7 @@ class TrueVerdictTest {
             isDisturbed = false;
         }
 
-        /** Failures may have left a rejected colour and missed runs behind. Nothing else may remain. */
+        /** Failures may have left a rejected colour, or the record of lost writes. Nothing else may remain. */
         private void awaitRecovery() {
             shop.watch(NOTICE_SECONDS);
             shop.within(150, () -> remains().isEmpty());
@@ -243,6 +252,7 @@ class TrueVerdictTest {
                 verdict.problems().stream()
                         .filter(problem -> problem.state() != State.NOTICE)
                         .filter(problem -> !problem.title().startsWith("One failure stops service shop"))
+                        .filter(problem -> !mayHaveLostWrites || !problem.title().startsWith("Recovery has missed"))
                         .forEach(problem -> remains.add(name + ": " + problem));
                 shop.openIncidents(name).forEach(incident -> remains.add(name + ": " + incident.troubles()));
             }
