@@ -1,6 +1,5 @@
 package dev.handover.admin;
 
-import dev.handover.ops.internal.verdict.Problems;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -15,13 +14,13 @@ import dev.handover.coordination.Member;
 import dev.handover.guard.internal.BreakerSwitch;
 import dev.handover.internal.Environment;
 import dev.handover.ops.OpsVerdict;
-import dev.handover.ops.OpsVerdict.Problem;
 import dev.handover.ops.OpsVerdict.State;
 import dev.handover.ops.internal.verdict.Finding;
 import dev.handover.ops.internal.verdict.Finding.Kind;
 import dev.handover.ops.internal.verdict.FindingsPart;
 import dev.handover.ops.internal.verdict.HostNames;
 import dev.handover.ops.internal.verdict.Observation;
+import dev.handover.ops.internal.verdict.Problems;
 import dev.handover.ops.internal.verdict.ReplicaReport;
 import dev.handover.ops.internal.verdict.Verdicts;
 import dev.handover.ops.internal.verdict.Words;

@@ -1,6 +1,5 @@
 package dev.handover.admin;
 
-import java.net.ConnectException;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Registration;
@@ -16,6 +15,7 @@ import dev.handover.replication.protocol.internal.Message.AdminVerb;
 import dev.handover.replication.transport.Transport;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -111,7 +111,8 @@ final class Nodes implements Closeable {
     }
 
     /** The status that a node reports for its replica of a group, or the reason why it does not answer. */
-    record Status(Member member, GroupId group, Map<String, String> fields, @Nullable String problem, boolean hasEnded) {
+    record Status(
+            Member member, GroupId group, Map<String, String> fields, @Nullable String problem, boolean hasEnded) {
         String field(String name) {
             return fields.getOrDefault(name, "");
         }

@@ -24,7 +24,8 @@ class ClusterVerdictTest {
 
     private static Status replica(String node, String role, String silence) {
         Member member = new Member(NodeId.of(node), "host", 1, 1, 1, Map.of(GROUP, LOG), Map.of());
-        return new Status(member, GROUP, silence == null ? Map.of("role", role, "epoch", "7") : Map.of(), silence, false);
+        return new Status(
+                member, GROUP, silence == null ? Map.of("role", role, "epoch", "7") : Map.of(), silence, false);
     }
 
     private static OpsVerdict verdict(List<NodeId> missing, Status... replicas) {

@@ -26,7 +26,11 @@ class SiteProblemsTest {
 
     private static Status status(String node, Map<String, String> fields) {
         return new Status(
-                new Member(NodeId.of(node), "127.0.0.1", 1, 1, 1, Map.of(GROUP, ID), Map.of()), GROUP, fields, null, false);
+                new Member(NodeId.of(node), "127.0.0.1", 1, 1, 1, Map.of(GROUP, ID), Map.of()),
+                GROUP,
+                fields,
+                null,
+                false);
     }
 
     @Test

@@ -177,7 +177,9 @@ class StatusCommandTest {
         Member member = new Member(leader.node(), "127.0.0.1", 1, 1, 1, Map.of(GROUP, leader.logId()), Map.of());
         Map<String, String> fields = Map.of("role", "LEADER", "epoch", "7", "stalled", "until ZooKeeper answers");
         assertThat(StatusCommand.problems(
-                        stored, List.of(new Nodes.Status(member, GROUP, fields, null, false)), StoreDescription.ZOOKEEPER))
+                        stored,
+                        List.of(new Nodes.Status(member, GROUP, fields, null, false)),
+                        StoreDescription.ZOOKEEPER))
                 .containsExactly("node a reports: until ZooKeeper answers");
     }
 

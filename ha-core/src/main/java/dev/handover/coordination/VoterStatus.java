@@ -76,7 +76,11 @@ public record VoterStatus(
     // Written out, because generating the implicit methods would slow the start.
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof VoterStatus that && voters.equals(that.voters) && missing.equals(that.missing) && disconnected.equals(that.disconnected) && recoveryInterrupted == that.recoveryInterrupted;
+        return other instanceof VoterStatus that
+                && voters.equals(that.voters)
+                && missing.equals(that.missing)
+                && disconnected.equals(that.disconnected)
+                && recoveryInterrupted == that.recoveryInterrupted;
     }
 
     @Override

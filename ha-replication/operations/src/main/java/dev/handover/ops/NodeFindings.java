@@ -1,7 +1,5 @@
 package dev.handover.ops;
 
-import java.time.Instant;
-import dev.handover.ops.internal.verdict.Words;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.Redundancy;
@@ -14,12 +12,14 @@ import dev.handover.internal.ChangeKind;
 import dev.handover.ops.internal.verdict.Finding;
 import dev.handover.ops.internal.verdict.Finding.Kind;
 import dev.handover.ops.internal.verdict.ReplicaReport;
+import dev.handover.ops.internal.verdict.Words;
 import dev.handover.replication.GroupStatus;
 import dev.handover.replication.HaNode;
 import dev.handover.replication.SiteStatus;
 import dev.handover.replication.StoreStatus;
 import dev.handover.replication.internal.colours.ReleaseView;
 import dev.handover.replication.internal.status.Reserves;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -217,7 +217,8 @@ final class NodeFindings {
 
     private void other(OpsItem item) {
         String remedy = "Check the service behind it.";
-        String broker = "Check its broker and the log of the instance. Restart the instance if the listener has stopped.";
+        String broker =
+                "Check its broker and the log of the instance. Restart the instance if the listener has stopped.";
         String name = item.name();
         switch (item.kind()) {
             case "guards" -> add(item.level(), "Guard " + name + " refuses calls", "", remedy);

@@ -1,6 +1,5 @@
 package dev.handover.ops;
 
-import dev.handover.ops.internal.verdict.Problems;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -14,13 +13,13 @@ import dev.handover.event.HaEvent;
 import dev.handover.internal.Environment;
 import dev.handover.jobs.internal.JobBoard;
 import dev.handover.jobs.internal.JobStatus;
-import dev.handover.ops.OpsVerdict.Problem;
 import dev.handover.ops.OpsVerdict.State;
 import dev.handover.ops.internal.verdict.Finding;
 import dev.handover.ops.internal.verdict.Finding.Kind;
 import dev.handover.ops.internal.verdict.FindingsPart;
 import dev.handover.ops.internal.verdict.HostNames;
 import dev.handover.ops.internal.verdict.Observation;
+import dev.handover.ops.internal.verdict.Problems;
 import dev.handover.ops.internal.verdict.Verdicts;
 import dev.handover.ops.internal.verdict.Words;
 import dev.handover.replication.GroupStatus;
@@ -192,7 +191,8 @@ final class NodeVerdict implements AutoCloseable {
         reporting.add(node.id());
         Problems blindSpots = new Problems();
         if (paused) {
-            blindSpots.quote(State.UNKNOWN, "This process was suspended until a moment ago", "What it knows may be old.");
+            blindSpots.quote(
+                    State.UNKNOWN, "This process was suspended until a moment ago", "What it knows may be old.");
         }
         if (facts.configurations().isEmpty() && node.groups().isEmpty() && !hasElections) {
             Verdicts.withoutGroups(blindSpots);
@@ -217,9 +217,6 @@ final class NodeVerdict implements AutoCloseable {
                     .forEach(findings::add);
         }
         findings.sort(Comparator.comparing(Finding::node));
-        SortedMap<NodeId, String> silent = new TreeMap<>();
-        peers.silent().forEach(peer -> silent.put(peer, "its process may be paused, or its host may be gone"));
-        silent.keySet().retainAll(facts.members().keySet());
         return new Observation(
                 node.id(),
                 facts,
@@ -227,7 +224,7 @@ final class NodeVerdict implements AutoCloseable {
                 findings,
                 reached,
                 Set.of(),
-                silent,
+                silent(facts),
                 blindSpots,
                 reporting,
                 jobs,
@@ -240,6 +237,13 @@ final class NodeVerdict implements AutoCloseable {
                 HostNames.of(facts.profiles().values(), Map.of(), formerHosts),
                 node.internals().store(),
                 false);
+    }
+
+    private SortedMap<NodeId, String> silent(ClusterFacts facts) {
+        SortedMap<NodeId, String> silent = new TreeMap<>();
+        peers.silent().forEach(peer -> silent.put(peer, "its process may be paused, or its host may be gone"));
+        silent.keySet().retainAll(facts.members().keySet());
+        return silent;
     }
 
     /** Returns what was read, with what this node knows now, and adds the nodes that its replicas are connected to. */
@@ -282,8 +286,7 @@ final class NodeVerdict implements AutoCloseable {
         return read == null ? "" : read.storeProblem();
     }
 
-    private void addReports(
-            ClusterFacts facts, Set<NodeId> reporting, List<Finding> findings, Problems blindSpots) {
+    private void addReports(ClusterFacts facts, Set<NodeId> reporting, List<Finding> findings, Problems blindSpots) {
         SortedSet<NodeId> mute = new TreeSet<>();
         for (Member member : facts.members().values()) {
             Profile profile = facts.profiles().get(member.node());
@@ -299,7 +302,9 @@ final class NodeVerdict implements AutoCloseable {
             String title = Words.subject("node", mute, "does not report its", "do not report their");
             String detail = "A node does so some seconds after its start, unless it has no operations page, or records"
                     + " no failovers.";
-            blindSpots.quote(State.UNKNOWN, title + " state to this page", detail).command("Ask all nodes:", facts.admin("status"));
+            blindSpots
+                    .quote(State.UNKNOWN, title + " state to this page", detail)
+                    .command("Ask all nodes:", facts.admin("status"));
         }
     }
 

@@ -152,7 +152,8 @@ class AbilitiesShownTest {
         HaNode green = shop.node("b");
         var facts = green.continuity().profiles().internals().knownFacts().orElseThrow();
         assertThat(FindingsPart.decode(facts.profiles().get(green.id())))
-                .anyMatch(one -> one.kind() == Finding.Kind.CRITICAL && one.subject().equals(title));
+                .anyMatch(one ->
+                        one.kind() == Finding.Kind.CRITICAL && one.subject().equals(title));
         assertThat(shop.verdict("b").problems()).extracting(Problem::title).containsOnlyOnce(title);
     }
 

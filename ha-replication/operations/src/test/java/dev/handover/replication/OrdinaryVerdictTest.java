@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,10 +39,9 @@ class OrdinaryVerdictTest {
 
     private void assertEndsAs(State state) {
         assertThat(alarms).isEmpty();
-        shop.names()
-                .forEach(name -> assertThat(shop.verdict(name).state())
-                        .as(shop.verdict(name).headline())
-                        .isEqualTo(state));
+        shop.names().forEach(name -> assertThat(shop.verdict(name).state())
+                .as(shop.verdict(name).headline())
+                .isEqualTo(state));
     }
 
     @ParameterizedTest

@@ -252,7 +252,8 @@ class TrueVerdictTest {
                 verdict.problems().stream()
                         .filter(problem -> problem.state() != State.NOTICE)
                         .filter(problem -> !problem.title().startsWith("One failure stops service shop"))
-                        .filter(problem -> !mayHaveLostWrites || !problem.title().startsWith("Recovery has missed"))
+                        .filter(problem ->
+                                !mayHaveLostWrites || !problem.title().startsWith("Recovery has missed"))
                         .forEach(problem -> remains.add(name + ": " + problem));
                 shop.openIncidents(name).forEach(incident -> remains.add(name + ": " + incident.troubles()));
             }

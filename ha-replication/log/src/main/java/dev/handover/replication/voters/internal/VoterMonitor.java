@@ -1,6 +1,5 @@
 package dev.handover.replication.voters.internal;
 
-import java.util.ArrayList;
 import dev.handover.NodeId;
 import dev.handover.Registration;
 import dev.handover.coordination.Reachability;
@@ -10,6 +9,7 @@ import dev.handover.logging.internal.Loggers;
 import dev.handover.replication.recovery.internal.RecoverLine;
 import dev.handover.replication.register.internal.RegisterMessage.Here;
 import dev.handover.replication.register.internal.VoterList;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

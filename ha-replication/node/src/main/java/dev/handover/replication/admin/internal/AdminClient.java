@@ -1,6 +1,5 @@
 package dev.handover.replication.admin.internal;
 
-import java.net.ConnectException;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
 import dev.handover.Registration;
@@ -23,6 +22,7 @@ import dev.handover.replication.transport.Hello;
 import dev.handover.replication.transport.Transport;
 import dev.handover.replication.transport.TransportListener;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -44,8 +44,7 @@ final class FindingProblems {
     /** Prefers the finding of an idle colour, which knows why it does not stand in. */
     private void traffic(String service, List<Finding> found) {
         Finding best = Collections.max(found, Comparator.comparing(Finding::remedy));
-        problems.add(State.DOWN, Words.gone(service))
-                .remedy(best.text());
+        problems.add(State.DOWN, Words.gone(service)).remedy(best.text());
         if (!best.remedy().isEmpty()) {
             String command = "switch --service " + service + " --to " + best.remedy();
             problems.command("To make " + best.remedy() + " live:", seen.admin(command));

@@ -1,6 +1,5 @@
 package dev.handover.ops.internal.verdict;
 
-import java.util.stream.Stream;
 import dev.handover.Configuration;
 import dev.handover.GroupId;
 import dev.handover.NodeId;
@@ -10,9 +9,9 @@ import dev.handover.ops.internal.verdict.Finding.Kind;
 import dev.handover.replication.internal.settings.ReplicaLimits;
 import dev.handover.replication.recovery.internal.MovedGroup;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Whether one group serves, and which of its replicas are there. */
@@ -210,7 +209,9 @@ final class GroupState {
 
     /** Returns whether this working copy leads. */
     boolean isLedBy(NodeId node) {
-        return configuration != null && service != Service.NO_LEADER && configuration.leader().node().equals(node);
+        return configuration != null
+                && service != Service.NO_LEADER
+                && configuration.leader().node().equals(node);
     }
 
     Cause cause() {

@@ -3,16 +3,12 @@ package dev.handover.ops.internal.verdict;
 import dev.handover.jobs.internal.JobStatus;
 import dev.handover.jobs.internal.RunResult;
 import dev.handover.ops.OpsLevel;
-import dev.handover.ops.OpsVerdict.Problem;
 import dev.handover.ops.OpsVerdict.State;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Judges jobs by their records, which all nodes and tools share. */
 public final class JobProblems {
@@ -104,7 +100,8 @@ public final class JobProblems {
             String wait = hangsOn == null ? "" : "If the run still makes progress, let it end. Otherwise: ";
             String title = Words.subject("job", names, "hangs", "hang");
             problems.quote(state, title, first + hanging + ". No other can begin.")
-                    .remedy(wait + "Take a thread dump of that instance, and kill it. Give the job's sockets time-outs");
+                    .remedy(wait
+                            + "Take a thread dump of that instance, and kill it. Give the job's sockets time-outs");
         } else if (job.paused() != null) {
             String detail = first + "It was paused by " + job.paused().user() + ".";
             problems.quote(state, Words.subject("job", names, "is paused", "are paused"), detail)

@@ -1,12 +1,12 @@
 package dev.handover.ops.internal.verdict;
 
-import java.util.ArrayList;
 import dev.handover.NodeId;
 import dev.handover.coordination.VoterStatus;
 import dev.handover.ops.OpsVerdict.State;
 import dev.handover.ops.internal.verdict.Finding.Kind;
 import dev.handover.ops.internal.verdict.GroupState.Cause;
 import dev.handover.ops.internal.verdict.GroupState.Service;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
@@ -14,7 +14,6 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Finds the nodes that are missing, stopped or behind, and a store that does not answer, each with all its effects. */
 final class NodeProblems {
@@ -106,9 +105,9 @@ final class NodeProblems {
             problems.remedy(down.isEmpty() ? START : wait);
             return;
         }
-        problems.remedy(
-                "Start " + Words.nodes(missing) + hosts() + ", or restore the network to " + (one ? "it." : "them.")
-                        + (blocksStore ? " While " + (one ? "it" : "they") + " can return, restart no other node." : ""));
+        problems.remedy("Start " + Words.nodes(missing) + hosts() + ", or restore the network to "
+                + (one ? "it." : "them.")
+                + (blocksStore ? " While " + (one ? "it" : "they") + " can return, restart no other node." : ""));
         if (blocksStore || down.stream().anyMatch(group -> group.service != Service.REFUSES)) {
             String command = seen.recover(missing);
             problems.command(Words.ifLost(one ? "its data" : "their data", command), command);

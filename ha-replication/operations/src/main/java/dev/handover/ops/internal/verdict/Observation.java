@@ -8,7 +8,6 @@ import dev.handover.continuity.internal.risk.ClusterFacts;
 import dev.handover.coordination.StoreDescription;
 import dev.handover.coordination.VoterStatus;
 import dev.handover.jobs.internal.JobStatus;
-import dev.handover.ops.OpsVerdict.Problem;
 import dev.handover.ops.internal.verdict.Finding.Kind;
 import java.util.Collection;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.handover.ops.internal.verdict;
 
-import dev.handover.NodeId;
 import dev.handover.GroupId;
+import dev.handover.NodeId;
 import dev.handover.ops.OpsVerdict;
 import dev.handover.ops.OpsVerdict.Node;
 import dev.handover.ops.OpsVerdict.Problem;
@@ -114,7 +114,8 @@ public final class Verdicts {
     }
 
     private static String presence(Observation seen, List<Node> nodes) {
-        long up = nodes.stream().map(node -> NodeId.of(node.name()))
+        long up = nodes.stream()
+                .map(node -> NodeId.of(node.name()))
                 .filter(node -> seen.isUp(node) && !seen.silent().containsKey(node))
                 .count();
         if (up == 0) {

@@ -1,11 +1,10 @@
 package dev.handover.ops.internal.verdict;
 
-import java.util.stream.Stream;
-import java.util.LinkedHashMap;
 import dev.handover.NodeId;
 import dev.handover.continuity.internal.risk.RiskText;
 import dev.handover.replication.recovery.internal.RecoverLine;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Builds the sentences of a verdict. */
 public final class Words {
@@ -62,7 +62,8 @@ public final class Words {
 
     /** Does the same for keys without an order. */
     static <T> Collection<List<T>> inOrder(Stream<T> things, Function<T, List<Object>> key) {
-        return things.collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList())).values();
+        return things.collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()))
+                .values();
     }
 
     /** Returns the texts that are not empty, each as a sentence. */
