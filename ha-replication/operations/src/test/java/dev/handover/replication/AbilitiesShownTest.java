@@ -65,6 +65,16 @@ class AbilitiesShownTest {
     }
 
     @Test
+    void shouldNotPromiseJobsWhileAnIdleColourCanTakeThemOver() {
+        startColours();
+        shop.cluster.database.cut(shop.cluster.running.get("a").process());
+
+        assertThat(shop.within(15, () -> shop.verdict("b").summary().contains("s more")))
+                .isTrue();
+        assertThat(shop.verdict("b").summary()).startsWith("Writes fail. Jobs may fail. Reads continue for");
+    }
+
+    @Test
     void shouldSayThatOnlyJobsEndOnNodesWithDisks() {
         shop.cluster.disposable = false;
         start("a", "b");

@@ -50,7 +50,9 @@ record Abilities(Map<Work, Outlook> outlooks, long millisLeft) {
                 outlooks.merge(Work.READS, leads, Outlook::and);
             }
             if (group.hasJobs()) {
-                outlooks.merge(Work.JOBS, group.holdsJobsBack() ? Outlook.FAILS : leads, Outlook::and);
+                // A node that has the store takes over before the lease ends, and its colour may run no jobs.
+                Outlook jobs = leads == Outlook.ENDS && !seen.lacksStore() ? Outlook.UNSURE : leads;
+                outlooks.merge(Work.JOBS, group.holdsJobsBack() ? Outlook.FAILS : jobs, Outlook::and);
             }
             millisLeft = leads == Outlook.ENDS ? Math.min(millisLeft, group.millisLeft()) : millisLeft;
         }
