@@ -96,7 +96,8 @@ enum FenceDialect {
      */
     String transfer(String row, String ownerRow, long owner) {
         return "UPDATE " + TABLE + " SET epoch = CASE WHEN epoch < 0 THEN " + owner + " ELSE 0 END WHERE "
-                + resourceColumn + " IN (" + literal(row) + ", " + literal(ownerRow) + ") AND (SELECT id FROM (SELECT MIN(epoch) AS id FROM "
+                + resourceColumn + " IN (" + literal(row) + ", " + literal(ownerRow)
+                + ") AND (SELECT id FROM (SELECT MIN(epoch) AS id FROM "
                 + TABLE + " WHERE " + resourceColumn + " = " + literal(ownerRow) + ") claim) <> " + owner;
     }
 

@@ -414,7 +414,8 @@ abstract class JdbcFenceFailuresContract extends JdbcFenceContract {
                     .hasMessageContaining("another cluster than 'laptop'");
             assertThat(plain.highest()).isEqualTo(1_000_000_001);
 
-            String transfer = refusal.getMessage().substring(refusal.getMessage().indexOf("UPDATE"));
+            String transfer =
+                    refusal.getMessage().substring(refusal.getMessage().indexOf("UPDATE"));
             execute(transfer);
             assertThatThrownBy(() -> shop.admit(1_000_000_001)).hasMessageContaining("another cluster than 'shop'");
             laptop.admit(2);
