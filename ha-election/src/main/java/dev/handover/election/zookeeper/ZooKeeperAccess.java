@@ -20,8 +20,8 @@ import org.apache.zookeeper.data.ACL;
  *
  * <p>All instances of a cluster or an election need the same access. The password goes to the server in clear text, so
  * use {@link ZooKeeperTls} with it. ZooKeeper does not check the password when a client connects. With a wrong
- * password, each operation is refused with {@code NOAUTH}. {@code docs/operations/zookeeper-security.md} has the steps that
- * protect the znodes of a running cluster. Immutable.
+ * password, each operation is refused with {@code NOAUTH}. {@code docs/operations/zookeeper-security.md} has the
+ * steps that protect the znodes of a running cluster. Immutable.
  */
 public final class ZooKeeperAccess {
     /**
