@@ -139,7 +139,9 @@ class BlockingCallersTest {
     void shouldLetNothingOvertakeAQueuedCommandOfTheSession() throws Exception {
         fillWindow();
         CompletableFuture<byte[]> queued = session.submit(large("queued"));
-        assertWaitsFor(queued, onOtherThread(() -> blocking.submitBlocking(bytes("next"))));
+        CompletableFuture<byte[]> next = onOtherThread(() -> blocking.submitBlocking(bytes("next")));
+        // The answers count the applied commands. The two futures complete on different threads.
+        assertThat(List.of(text(queued.get()), text(next.get()))).containsExactly("2", "3");
     }
 
     @Test

@@ -43,7 +43,7 @@ class RoundsTest {
     void start() throws Exception {
         node = cluster.node(NODE.value());
         for (int i = 0; i < GROUPS; i++) {
-            TestCluster.Journal journal = new TestCluster.Journal();
+            TestCluster.Journal journal = i == 0 ? withoutRecords() : new TestCluster.Journal();
             journals.add(journal);
             logs.add(node.join(group(i), journal));
         }
@@ -57,6 +57,16 @@ class RoundsTest {
         held.forEach(Registration::close);
         node.close();
         cluster.close();
+    }
+
+    /** The record of an outcome is a second write, with which the first group could get into the round. */
+    private static TestCluster.Journal withoutRecords() {
+        return new TestCluster.Journal() {
+            @Override
+            public boolean recordsOutcomes() {
+                return false;
+            }
+        };
     }
 
     private static GroupId group(int i) {
