@@ -28,11 +28,6 @@ public record VoterStatus(
         disconnected = List.copyOf(disconnected);
     }
 
-    /** Creates a status that has the reasons only in words. */
-    public VoterStatus(List<NodeId> voters, SortedMap<NodeId, String> missing) {
-        this(voters, missing, List.of(), false);
-    }
-
     /** Returns whether most voters answer. */
     public boolean canDecide() {
         return answering() > voters.size() / 2;

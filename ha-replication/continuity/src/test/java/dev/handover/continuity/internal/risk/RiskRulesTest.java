@@ -77,7 +77,8 @@ class RiskRulesTest {
     private void voters(String names, String... missing) {
         SortedMap<NodeId, String> away = new TreeMap<>();
         List.of(missing).forEach(name -> away.put(NodeId.of(name), "not connected"));
-        voters = new VoterStatus(Stream.of(names.split(" ", -1)).map(NodeId::of).toList(), away);
+        List<NodeId> all = Stream.of(names.split(" ", -1)).map(NodeId::of).toList();
+        voters = new VoterStatus(all, away, List.of(), false);
     }
 
     private List<String> risks() {
