@@ -494,7 +494,9 @@ class ZooKeeperAccessTest {
         }
     }
 
-    /** The steps of docs/operations/zookeeper-security.md. In each restart, instances use what the others have created. */
+    /**
+     * The steps of docs/operations/zookeeper-security.md. In each restart, instances use what the others have created.
+     */
     @Test
     void shouldChangeThePasswordStepByStep() throws Exception {
         ZooKeeperAccess changed = ZooKeeperAccess.digest("orders", "changed");

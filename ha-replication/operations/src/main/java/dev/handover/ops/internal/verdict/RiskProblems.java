@@ -93,8 +93,7 @@ final class RiskProblems {
                 String title =
                         "Recovery has missed its target: " + proof.failure().title();
                 problems.add(State.WARNING, title, proof.measured().isEmpty() ? "" : "measured: " + proof.measured())
-                        .remedy(
-                                "Find out what took so long or was lost. A passed drill or rehearsal ends this warning.")
+                        .remedy("Check the cause of the delay or loss. A passed drill or rehearsal ends this warning.")
                         .command("All measurements:", seen.admin("proofs"));
             }
         }
