@@ -58,6 +58,17 @@ class StateJarIT {
     }
 
     @Test
+    void shouldCompareLargerValuesAndAllCallsOnMariaDb() {
+        String page = state("--systems disposable,table --database mariadb --value 10000"
+                + " --work put,counter,compute,lock --first 0 --kills 0");
+
+        assertThat(page)
+                .contains("disposable instances on MariaDB", "values of 10000 bytes")
+                .containsPattern("\\| put, 2 threads \\| " + RATIO)
+                .containsPattern("\\| a table \\| exact: [1-9]");
+    }
+
+    @Test
     void shouldComparePutsWithTheFloorAndWithAnEarlierRelease() {
         String page = Program.java("-Dearlier=" + BenchmarksJarIT.JAR, "-jar", BenchmarksJarIT.JAR, "state")
                 .with("--systems disposable,earlier,floor --work put,get --threads 1,16 --kills 0".split(" "))

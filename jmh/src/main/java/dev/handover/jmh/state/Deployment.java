@@ -67,7 +67,7 @@ final class Deployment implements Entrant<Work> {
     }
 
     private String startServer() throws IOException, InterruptedException {
-        Server started = product.startServer(ports.get(ports.size() - 1), directory);
+        Server started = product.startServer(options.database(), ports.get(ports.size() - 1), directory);
         server = started;
         return started == null ? product.hazelcastVersion() : started.awaitReady();
     }
@@ -124,7 +124,7 @@ final class Deployment implements Entrant<Work> {
     }
 
     String description() {
-        return "**" + title() + "**" + (version.isEmpty() ? "" : " (" + version + ")") + ": " + product.description()
+        return "**" + title() + "**" + (version.isEmpty() ? "" : " (" + version + ")") + ": " + product.description(options.database())
                 + ".";
     }
 

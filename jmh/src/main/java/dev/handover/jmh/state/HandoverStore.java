@@ -6,7 +6,6 @@ import dev.handover.examples.harness.LocalSecret;
 import dev.handover.jmh.copies.Copies;
 import dev.handover.jmh.process.BuilderSettings;
 import dev.handover.jmh.process.Ports;
-import dev.handover.jmh.servers.PostgresServer;
 import dev.handover.netty.NettyTransport;
 import dev.handover.replication.Consistency;
 import dev.handover.replication.GroupStatus;
@@ -19,7 +18,6 @@ import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.postgresql.ds.PGSimpleDataSource;
 
 /** {@link SharedState} on one node. */
 final class HandoverStore implements Store {
@@ -41,10 +39,8 @@ final class HandoverStore implements Store {
     }
 
     static HaNode.Builder disposable(Place place) {
-        PGSimpleDataSource database = new PGSimpleDataSource();
-        database.setUrl(PostgresServer.url(place.serverPort()));
         return HaNode.builder()
-                .database(database, "benchmark")
+                .database(Database.ofThisInstance().at(place.serverPort()), "benchmark")
                 .transport(NettyTransport.builder(Ports.HOST, place.port())
                         .secret(LocalSecret.VALUE)
                         .build())

@@ -1,7 +1,6 @@
 package dev.handover.jmh.state;
 
 import dev.handover.jmh.process.Directories;
-import dev.handover.jmh.servers.PostgresServer;
 import dev.handover.jmh.servers.RedisServer;
 import dev.handover.jmh.servers.Server;
 import java.io.IOException;
@@ -16,7 +15,7 @@ enum Product {
     DISPOSABLE(
             "disposable",
             "Handover",
-            "disposable instances on PostgreSQL, and the defaults. A write is in the database and in the memory"
+            "disposable instances on %s, and the defaults. A write is in the database and in the memory"
                     + " of three before its answer"),
     MEMORY(
             "memory",
@@ -52,7 +51,7 @@ enum Product {
     TABLE(
             "table",
             "a table",
-            "PostgreSQL with its defaults, so each commit is synced, and a connection for each thread. `compute`"
+            "%s with its defaults, so each commit is synced, and a connection for each thread. `compute`"
                     + " locks its row, and the lock tries an `INSERT` every millisecond");
 
     /** The last version whose free edition has the CP subsystem. The POM copies both versions. */
@@ -91,8 +90,8 @@ enum Product {
         return title;
     }
 
-    String description() {
-        return description;
+    String description(Database database) {
+        return description.formatted(database.title());
     }
 
     boolean isHandover() {
@@ -114,9 +113,9 @@ enum Product {
 
     /** Starts the server that the product needs; returns null if it needs none. */
     @Nullable
-    Server startServer(int port, Path directory) throws IOException, InterruptedException {
+    Server startServer(Database database, int port, Path directory) throws IOException, InterruptedException {
         return switch (this) {
-            case DISPOSABLE, MEMORY, STANDBYS, EARLIER, DURABLE_FLOOR, TABLE -> new PostgresServer(port, directory);
+            case DISPOSABLE, MEMORY, STANDBYS, EARLIER, DURABLE_FLOOR, TABLE -> database.start(port, directory);
             case REDIS, REDIS_MEMORY -> new RedisServer(port, directory, this == REDIS);
             case DISKS, LEASES, CP, IMAP, FLOOR -> null;
         };

@@ -16,6 +16,7 @@ record StateOptions(
         List<Work> rows,
         Schedule schedule,
         int valueBytes,
+        Database database,
         int instances,
         int kills,
         int residentMiB,
@@ -35,6 +36,7 @@ record StateOptions(
               --work a,b       of put, counter, get, mixed, compute, lock, lock-own       (these)
                                and get-local, compute-own, put-large
               --value n        bytes of JSON in each value of put, get and mixed          (100)
+              --database d     of disposable instances and the table; or mariadb          (postgresql)
               --instances n    of each system; disks, leases and cp need three            (3)
               --threads n,m    in each instance                                           (1,16)
               --first n        seconds that are measured right after the start            (10)
@@ -61,6 +63,9 @@ record StateOptions(
         CommandLine line = new CommandLine(arguments);
         List<Integer> threads = line.numbers("--threads", "1,16", 1, 1024);
         int valueBytes = line.number("--value", Values.DEFAULT_BYTES, 2, 1_000_000);
+        Database database = Database.named(line.text("--database", Database.POSTGRESQL.option()));
+        List<String> properties = List.of(
+ "-D" + Values.PROPERTY + "=" + valueBytes, "-D" + Database.PROPERTY + "=" + database.option());
         StateOptions options = new StateOptions(
                 line.list("--systems", "disposable,disks,cp,imap,floor,redis-memory,table").stream()
                         .map(Product::named)
@@ -71,21 +76,22 @@ record StateOptions(
                         .toList(),
                 Schedule.parse(line, 180, 3),
                 valueBytes,
+                database,
                 line.number("--instances", Place.MEMBERS, 1, 16),
                 line.number("--kills", 3, 0, 1000),
                 line.number("--resident", 400, 0, 1 << 20),
                 line.number("--idle", 20, 0, 3600),
                 line.number("--first", 10, 0, 120),
-                Stream.of(JVM, List.of("-D" + Values.PROPERTY + "=" + valueBytes), line.words("--jvm", ""))
+                Stream.of(JVM, properties, line.words("--jvm", ""))
                         .flatMap(List::stream)
                         .toList(),
                 line.pairs("--setting"),
                 Path.of(line.text("--directory", "target/state")));
         line.checkAllTaken();
-        if (valueBytes != Values.DEFAULT_BYTES
+        if ((valueBytes != Values.DEFAULT_BYTES || database != Database.POSTGRESQL)
                 && Stream.of(Product.EARLIER, Product.FLOOR, Product.DURABLE_FLOOR)
                         .anyMatch(options.products::contains)) {
-            throw new IllegalArgumentException("--value " + valueBytes
+            throw new IllegalArgumentException("--value " + valueBytes + " with --database " + database.option()
                     + " does not work with earlier, floor and durable-floor; leave these out of --systems");
         }
         if (options.instances != Place.MEMBERS

@@ -1,18 +1,17 @@
 package dev.handover.jmh.state;
 
-import dev.handover.jmh.servers.PostgresServer;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Plain tables in PostgreSQL, with one connection for each thread. A lock is a row, as in ShedLock. */
+/** Plain tables, with one connection for each thread. A lock is a row, as in ShedLock. */
 final class TableStore implements Store {
-    private static final String SCHEMA =
+    private static final String POSTGRESQL_SCHEMA =
             """
             DO $$ BEGIN
                 PERFORM pg_advisory_xact_lock(1);
@@ -21,23 +20,35 @@ final class TableStore implements Store {
                 CREATE TABLE IF NOT EXISTS locks (name text PRIMARY KEY);
             END $$""";
 
+    private static final List<String> MARIADB_SCHEMA = List.of(
+            "CREATE TABLE IF NOT EXISTS entries (name varchar(100) PRIMARY KEY, content longtext)",
+            "CREATE TABLE IF NOT EXISTS counters (id int PRIMARY KEY, total bigint NOT NULL)",
+            "INSERT IGNORE INTO counters VALUES (1, 0)",
+            "CREATE TABLE IF NOT EXISTS locks (name varchar(100) PRIMARY KEY)");
+
+    private final Database database = Database.ofThisInstance();
     private final ThreadLocal<Connection> connection;
 
     TableStore(Place place) {
         connection = ThreadLocal.withInitial(() -> {
             try {
-                return DriverManager.getConnection(PostgresServer.url(place.serverPort()));
+                return database.at(place.serverPort()).getConnection();
             } catch (SQLException e) {
                 throw new IllegalStateException(e);
             }
         });
-        execute(SCHEMA);
+        either(List.of(POSTGRESQL_SCHEMA), MARIADB_SCHEMA).forEach(this::execute);
+    }
+
+    private <T> T either(T postgresql, T mariaDb) {
+        return database == Database.MARIADB ? mariaDb : postgresql;
     }
 
     @Override
     public void put(String key, String value) {
         execute(
-                "INSERT INTO entries VALUES (?, ?) ON CONFLICT (name) DO UPDATE SET content = excluded.content",
+                either("INSERT INTO entries VALUES (?, ?) ON CONFLICT (name) DO UPDATE SET content = excluded.content",
+"INSERT INTO entries VALUES (?, ?) ON DUPLICATE KEY UPDATE content = VALUES(content)"),
                 key,
                 value);
     }
@@ -49,15 +60,16 @@ final class TableStore implements Store {
 
     @Override
     public long add(long delta) {
-        return Long.parseLong(
-                Objects.requireNonNull(execute("UPDATE counters SET total = total + ? RETURNING total", delta)));
+        String sql = either("UPDATE counters SET total = total + ? RETURNING total",
+ "INSERT INTO counters VALUES (1, 0) ON DUPLICATE KEY UPDATE total = total + ? RETURNING total");
+        return Long.parseLong(Objects.requireNonNull(execute(sql, delta)));
     }
 
     @Override
     public void compute(String key, UnaryOperator<@Nullable String> function) {
         execute("BEGIN");
         String old = execute(
-                "INSERT INTO entries VALUES (?, NULL) ON CONFLICT (name) DO UPDATE SET name = excluded.name"
+                "INSERT INTO entries VALUES (?, NULL) " + either("ON CONFLICT (name) DO UPDATE SET name = excluded.name", "ON DUPLICATE KEY UPDATE name = name")
                         + " RETURNING content",
                 key);
         execute("UPDATE entries SET content = ? WHERE name = ?", Objects.requireNonNull(function.apply(old)), key);
@@ -66,7 +78,9 @@ final class TableStore implements Store {
 
     @Override
     public void lockAndUnlock(String name) throws InterruptedException {
-        while (execute("INSERT INTO locks VALUES (?) ON CONFLICT DO NOTHING RETURNING name", name) == null) {
+        String sql = either("INSERT INTO locks VALUES (?) ON CONFLICT DO NOTHING RETURNING name",
+ "INSERT IGNORE INTO locks VALUES (?) RETURNING name");
+        while (execute(sql, name) == null) {
             Thread.sleep(1);
         }
         execute("DELETE FROM locks WHERE name = ?", name);

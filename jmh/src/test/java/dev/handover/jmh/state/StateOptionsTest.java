@@ -49,6 +49,7 @@ class StateOptionsTest {
     @Test
     void shouldNameWhatItDoesNotUnderstand() {
         assertThatThrownBy(() -> parse("--systems etcd")).hasMessageContainingAll("'etcd'", "disposable");
+        assertThatThrownBy(() -> parse("--database h2")).hasMessageContainingAll("'h2'", "mariadb");
         assertThatThrownBy(() -> parse("--systems cp,cp")).hasMessageContaining("cp,cp names one twice");
         assertThatThrownBy(() -> parse("--work scan")).hasMessageContainingAll("'scan'", "lock-own");
         assertThatThrownBy(() -> parse("--threads 0")).hasMessageContaining("--threads '0' is no number in 1..");
