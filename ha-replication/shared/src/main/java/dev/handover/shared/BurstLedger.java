@@ -374,6 +374,7 @@ final class BurstLedger {
             long now = group.nanoTime();
             if (!counted) {
                 dropRefilled(now);
+                waits &= !turns.isEmpty(); // the mode tells when permits count again
                 next(AGAIN_NANOS);
                 return;
             }
@@ -520,11 +521,9 @@ final class BurstLedger {
     }
 
     private void next(long delayNanos) {
-        busy = !turns.isEmpty();
+        busy = waits || !turns.isEmpty(); // after a failure, an empty report finds out when the group counts again
         if (busy) {
             group.after(delayNanos, this::send);
-        } else {
-            waits = false;
         }
     }
 }

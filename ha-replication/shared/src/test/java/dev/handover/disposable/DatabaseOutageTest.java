@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -145,6 +146,35 @@ class DatabaseOutageTest {
 
         assertThat(pod.call(() -> pod.shared.internals().isCurrent(pages, "home")))
                 .isFalse();
+    }
+
+    /** The reports fail, and their permits are soon refilled, so that nothing is left to report. */
+    @ParameterizedTest
+    @CsvSource({"20, true", "1, true", "20, false", "1, false"})
+    void shouldGiveNoStrictPermitUntilTheDatabaseCountsThemAgain(int perSecond, boolean isLocked) {
+        IntFunction<Integer> permitsIn = seconds -> three.stream()
+                .map(pod -> count(pod, seconds, 10, () -> pod.shared
+                        .limit("calls", perSecond, Duration.ofSeconds(1))
+                        .strict()
+                        .tryAcquire()))
+                .toList()
+                .stream()
+                .mapToInt(this::await)
+                .sum();
+        assertThat(permitsIn.apply(2)).isPositive();
+
+        if (isLocked) {
+            pods.database.lock(ArchiveTable.NAME, process -> true);
+        } else {
+            cutDatabase();
+        }
+        permitsIn.apply(2);
+        assertThat(permitsIn.apply(15)).isZero();
+
+        pods.database.unlock(ArchiveTable.NAME);
+        pods.database.heal();
+        pods.pass(10);
+        assertThat(permitsIn.apply(4)).isGreaterThanOrEqualTo(2 * perSecond);
     }
 
     private int permitsInTenSeconds() {
