@@ -109,13 +109,12 @@ final class InSyncPolicy {
     /**
      * Returns how long a silent or stuck member is tolerated. A leader that reaches fewer than half of the members
      * waits one {@code failureTimeout} longer, because the others take over within that time. After a removal,
-     * they need another one, because they may learn of its epoch only when they try.
+     * they need another one, because they may learn of its epoch only when they try. Each grows by R34.
      */
     private long maxStallNanos(FollowerProgress follower) {
         NodeId node = follower.id.node();
         int timeouts = losesLinks ? 2 : inMinority ? 1 : 0;
-        long cutOffNanos =
-                state.options.maxStallNanos() + state.graceNanos(node) + timeouts * state.options.failureTimeoutNanos();
+        long cutOffNanos = state.options.maxStallNanos() + timeouts * timeoutNanos(follower);
         return Math.max(state.maxStallNanos(node), timeouts == 0 ? 0 : cutOffNanos);
     }
 

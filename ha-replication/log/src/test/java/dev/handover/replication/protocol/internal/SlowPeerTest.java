@@ -237,6 +237,24 @@ class SlowPeerTest {
         assertThat(limit(leaderOfSlow(B, C))).isEqualTo(theirs + 400);
     }
 
+    /** The others may learn of the removal only when they try, and then wait for their own limit once more. */
+    @Test
+    void shouldLeaveSlowFollowersTheTimeToTakeOverIfItLosesThemOneAfterTheOther() { // R7
+        CoreBench bench = leaderOfSlow(B, C);
+        while (bench.all(Effect.CompareAndSet.class).isEmpty()) {
+            bench.tick(10);
+            bench.acknowledge(B);
+        }
+        assertThat(bench.grantCas().inSync()).containsExactly(A, B);
+        bench.persist();
+        bench.acknowledge(B);
+        long ours = limit(bench);
+
+        CoreBench follower = follower();
+        heartbeatAfter(follower, 390);
+        assertThat(ours).isEqualTo(2 * limit(follower) + 400);
+    }
+
     @Test
     void shouldSendFewerHeartbeatsToASlowFollowerAndRestAfterItsLateAnswer() {
         CoreBench bench = leaderOfSlow(B);
