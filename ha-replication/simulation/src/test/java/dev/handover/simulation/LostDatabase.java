@@ -14,6 +14,9 @@ final class LostDatabase implements Procedure {
     /** Time in which the leader's row expires, and a follower notices that. */
     private static final Duration NOTICED = Duration.ofSeconds(25);
 
+    /** L7: time until a leader that cannot write through is replaced. A shorter command time-out ends before. */
+    private static final Duration TABLE_FAILOVER = Duration.ofMillis(2500);
+
     /** The statement that met the cut may still arrive within this time, and list the node once more. */
     private static final Duration LATE_RENEWAL = Duration.ofSeconds(43);
 
@@ -52,8 +55,10 @@ final class LostDatabase implements Procedure {
         world.sleep(NOTICED.toMillis());
         world.awaitService(Duration.ofSeconds(5), leader + " has lost the database");
         boolean isLong = world.platform.lease.compareTo(NOTICED) > 0;
+        long firstSafeWrite = began
+                + Math.max(0, TABLE_FAILOVER.minus(world.plan.commandTimeout()).toNanos());
         world.check(
-                !isLong || losesFollower || !world.ledger.hasFailedSince(began),
+                !isLong || losesFollower || !world.ledger.hasFailedSince(firstSafeWrite),
                 () -> "a write has failed within the lease");
         if (world.store == Store.DISPOSABLE) {
             world.sleep(Math.max(world.platform.lease.toMillis(), LATE_RENEWAL.toMillis()));
