@@ -124,8 +124,8 @@ final class Deployment implements Entrant<Work> {
     }
 
     String description() {
-        return "**" + title() + "**" + (version.isEmpty() ? "" : " (" + version + ")") + ": " + product.description(options.database())
-                + ".";
+        return "**" + title() + "**" + (version.isEmpty() ? "" : " (" + version + ")") + ": "
+                + product.description(options.database()) + ".";
     }
 
     /**

@@ -64,8 +64,8 @@ record StateOptions(
         List<Integer> threads = line.numbers("--threads", "1,16", 1, 1024);
         int valueBytes = line.number("--value", Values.DEFAULT_BYTES, 2, 1_000_000);
         Database database = Database.named(line.text("--database", Database.POSTGRESQL.option()));
-        List<String> properties = List.of(
- "-D" + Values.PROPERTY + "=" + valueBytes, "-D" + Database.PROPERTY + "=" + database.option());
+        List<String> properties =
+                List.of("-D" + Values.PROPERTY + "=" + valueBytes, "-D" + Database.PROPERTY + "=" + database.option());
         StateOptions options = new StateOptions(
                 line.list("--systems", "disposable,disks,cp,imap,floor,redis-memory,table").stream()
                         .map(Product::named)

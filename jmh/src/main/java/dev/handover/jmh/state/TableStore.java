@@ -47,8 +47,9 @@ final class TableStore implements Store {
     @Override
     public void put(String key, String value) {
         execute(
-                either("INSERT INTO entries VALUES (?, ?) ON CONFLICT (name) DO UPDATE SET content = excluded.content",
-"INSERT INTO entries VALUES (?, ?) ON DUPLICATE KEY UPDATE content = VALUES(content)"),
+                either(
+                        "INSERT INTO entries VALUES (?, ?) ON CONFLICT (name) DO UPDATE SET content = excluded.content",
+                        "INSERT INTO entries VALUES (?, ?) ON DUPLICATE KEY UPDATE content = VALUES(content)"),
                 key,
                 value);
     }
@@ -60,8 +61,9 @@ final class TableStore implements Store {
 
     @Override
     public long add(long delta) {
-        String sql = either("UPDATE counters SET total = total + ? RETURNING total",
- "INSERT INTO counters VALUES (1, 0) ON DUPLICATE KEY UPDATE total = total + ? RETURNING total");
+        String sql = either(
+                "UPDATE counters SET total = total + ? RETURNING total",
+                "INSERT INTO counters VALUES (1, 0) ON DUPLICATE KEY UPDATE total = total + ? RETURNING total");
         return Long.parseLong(Objects.requireNonNull(execute(sql, delta)));
     }
 
@@ -69,7 +71,10 @@ final class TableStore implements Store {
     public void compute(String key, UnaryOperator<@Nullable String> function) {
         execute("BEGIN");
         String old = execute(
-                "INSERT INTO entries VALUES (?, NULL) " + either("ON CONFLICT (name) DO UPDATE SET name = excluded.name", "ON DUPLICATE KEY UPDATE name = name")
+                "INSERT INTO entries VALUES (?, NULL) "
+                        + either(
+                                "ON CONFLICT (name) DO UPDATE SET name = excluded.name",
+                                "ON DUPLICATE KEY UPDATE name = name")
                         + " RETURNING content",
                 key);
         execute("UPDATE entries SET content = ? WHERE name = ?", Objects.requireNonNull(function.apply(old)), key);
@@ -78,8 +83,9 @@ final class TableStore implements Store {
 
     @Override
     public void lockAndUnlock(String name) throws InterruptedException {
-        String sql = either("INSERT INTO locks VALUES (?) ON CONFLICT DO NOTHING RETURNING name",
- "INSERT IGNORE INTO locks VALUES (?) RETURNING name");
+        String sql = either(
+                "INSERT INTO locks VALUES (?) ON CONFLICT DO NOTHING RETURNING name",
+                "INSERT IGNORE INTO locks VALUES (?) RETURNING name");
         while (execute(sql, name) == null) {
             Thread.sleep(1);
         }
