@@ -63,6 +63,20 @@ class SecondCopyTest {
     }
 
     @Test
+    void shouldCopyABurstInFewLargeObjects() {
+        Pod leader = pods.start(2).get(0);
+        pods.pass(3);
+        TableRows rows = new TableRows(pods);
+        int before = rows.names(TableRows.CHUNKS).size();
+
+        assertPrompt(leader, 100, 100_000, Duration.ofMillis(5));
+
+        assertThat(rows.names(TableRows.CHUNKS).size() - before)
+                .as("one for each 4 MiB, and one for what has arrived during its upload")
+                .isBetween(1, 5);
+    }
+
+    @Test
     void shouldNeitherRefuseNorAlarmWhileOnlyTheRowsHaveTheWrites() {
         List<Pod> two = pods.start(2);
         List<HaEvent.ArchiveStep> steps = new ArrayList<>();

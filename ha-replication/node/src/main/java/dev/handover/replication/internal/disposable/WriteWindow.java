@@ -28,6 +28,8 @@ final class WriteWindow {
     private static final long MAX_ROW_BYTES = 32 << 20;
 
     private static final long MAX_ROWS = 100_000;
+    /** This part of the limit is uploaded before the archive's interval has passed. Smaller uploads cost speed. */
+    private static final int URGED_PART = 8;
     /** The leader helps with the upload if this part of the limit is used, and the oldest entry has this age. */
     private static final int HELPED_PART = 4;
 
@@ -106,7 +108,9 @@ final class WriteWindow {
         last.backlogBytes = backlogBytes;
         last.rows++;
         backlogRows++;
-        if (backlogBytes >= Math.min(windowBytes / URGENT_PART, MAX_UNURGED_BYTES)) {
+        if (isWrittenThrough
+                ? usesPartOfLimit(URGED_PART)
+                : backlogBytes >= Math.min(windowBytes / URGENT_PART, MAX_UNURGED_BYTES)) {
             urge();
         }
     }
