@@ -291,6 +291,32 @@ class ReturnToServiceTest {
                 .contains("the database was restored");
     }
 
+    /** The restored table still lists the leader, which has not seen the restore. */
+    @ParameterizedTest
+    @ValueSource(ints = {14, 28, 40})
+    void shouldAnnounceTheLossWhenAStandbyHasKnownALeaderWithoutTheDatabase(int seconds) {
+        List<Pod> members = pods.start(3);
+        Pod standby = pods.start(1).get(0);
+        members.get(0).put("k", "in the backup");
+        pods.pass(12);
+        SimulatedDatabase.Backup backup = pods.database.backup();
+        pods.pass(7);
+        members.get(0).put("k", "after the backup");
+        members.forEach(member -> pods.database.cut(member.process));
+        pods.database.restore(backup);
+        pods.database.mend(standby.process);
+        pods.pass(seconds);
+        members.forEach(member -> member.process.kill());
+
+        pods.await(Duration.ofSeconds(70), "the restart", () -> leads(standby));
+
+        assertThat(pods.restarts)
+                .filteredOn(restart -> restart.group().equals(STATE))
+                .singleElement()
+                .asString()
+                .contains("the database was restored");
+    }
+
     @Test
     void shouldContinueQuicklyAgainWhenALeaderHasServedAfterARestore() {
         pods.settings = builder -> builder.quickRestart(true);
@@ -299,7 +325,7 @@ class ReturnToServiceTest {
         SimulatedDatabase.Backup backup = pods.database.backup();
         pods.pass(7);
         pods.database.restore(backup);
-        pods.pass(20);
+        pods.pass(45);
         members.get(0).put("k", "after the restore");
         members.forEach(member -> member.process.kill());
 

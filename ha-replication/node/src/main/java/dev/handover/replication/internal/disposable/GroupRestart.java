@@ -61,8 +61,11 @@ final class GroupRestart {
     /** The usual interval of checks would add a third to the short wait. */
     private static final long LONE_CHECK_MILLIS = 50;
 
-    /** A leader that serves this long after a rollback has noticed it, and has stored its entries again. */
-    private static final long MENDED_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /**
+     * Members that lack the database stay listed for 18 s. Those that are listed for this long have noticed a rollback,
+     * and have stored their entries again.
+     */
+    private static final long MENDED_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Replica replica;
     private final Environment environment;
@@ -80,7 +83,7 @@ final class GroupRestart {
     private final StoreContact contact = new StoreContact();
     private final Stranding stranding;
 
-    /** When this node noticed a rollback. Null if there was none, or a leader has served since. */
+    /** Since when listed members lead after a rollback. Null if there was none, or they have mended the table. */
     private @Nullable Long rolledBackNanos;
 
     private Instant leaderlessSince;
@@ -153,7 +156,11 @@ final class GroupRestart {
         if (isLed && !isFrozen) {
             leaderSeenNanos = nanos;
             leaderlessSince = environment.now();
-            if (rolledBackNanos != null && nanos - rolledBackNanos >= MENDED_NANOS) {
+        }
+        if (rolledBackNanos != null) {
+            if (!isLed || isFrozen || !contact.isSteady(nanos)) {
+                rolledBackNanos = nanos;
+            } else if (nanos - rolledBackNanos >= MENDED_NANOS) {
                 rolledBackNanos = null;
             }
         }
