@@ -374,7 +374,7 @@ final class BurstLedger {
             long now = group.nanoTime();
             if (!counted) {
                 dropRefilled(now);
-                waits &= !turns.isEmpty(); // the mode tells when permits count again
+                waits &= !turns.isEmpty(); // the mode alone refuses strict permits now
                 next(AGAIN_NANOS);
                 return;
             }

@@ -109,7 +109,8 @@ final class InSyncPolicy {
     /**
      * Returns how long a silent or stuck member is tolerated. A leader that reaches fewer than half of the members
      * waits one {@code failureTimeout} longer, because the others take over within that time. After a removal,
-     * they need another one, because they may learn of its epoch only when they try. Each grows by R34.
+     * they need another one, because they may learn of its epoch only when they try. Recent delays
+     * extend both.
      */
     private long maxStallNanos(FollowerProgress follower) {
         NodeId node = follower.id.node();
