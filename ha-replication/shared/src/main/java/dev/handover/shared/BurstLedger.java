@@ -202,7 +202,7 @@ final class BurstLedger {
 
     /** Returns for how long the oldest permit of the limit has been waiting to be counted. */
     private long lateNanos(@Nullable Account account, long now, Share share) {
-        long planned = periodNanos(share.instances()) - LimitReporter.REPORT_NANOS;
+        long planned = periodNanos(Math.max(senders, share.instances())) - LimitReporter.REPORT_NANOS;
         Pending oldest = account == null ? null : account.queue.peek();
         return Math.max(waits ? now - waitsSinceNanos : 0, oldest == null ? 0 : now - oldest.sinceNanos - planned);
     }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -175,6 +176,33 @@ class DatabaseOutageTest {
         pods.database.heal();
         pods.pass(10);
         assertThat(permitsIn.apply(4)).isGreaterThanOrEqualTo(2 * perSecond);
+    }
+
+    /** The pause between two reports still follows the number of senders before. */
+    @Test
+    void shouldNotTakeThePlannedPauseOfReportsForAnOutageWhenInstancesLeave() {
+        List<Pod> leaving = pods.start(4);
+        AtomicInteger users = new AtomicInteger();
+        Function<Pod, Boolean> isDivided = pod -> pod.shared
+                        .limit("api", 10, Duration.ofSeconds(1))
+                        .forKey("user " + users.incrementAndGet())
+                        .decide()
+                        .remaining()
+                < 9;
+        List<CompletableFuture<Integer>> divided = three.stream()
+                .map(pod -> count(pod, 12, 20, () -> isDivided.apply(pod)))
+                .toList();
+        leaving.stream()
+                .map(pod -> count(pod, 5, 20, () -> isDivided.apply(pod)))
+                .toList()
+                .forEach(this::await);
+
+        leaving.forEach(pod -> pod.begin(() -> {
+            pod.node.close();
+            return true;
+        }));
+
+        assertThat(divided.stream().mapToInt(this::await).sum()).isZero();
     }
 
     private int permitsInTenSeconds() {
