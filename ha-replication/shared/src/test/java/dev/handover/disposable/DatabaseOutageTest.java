@@ -169,7 +169,7 @@ class DatabaseOutageTest {
         } else {
             cutDatabase();
         }
-        permitsIn.apply(2);
+        assertThat(permitsIn.apply(2)).isLessThanOrEqualTo(3 + perSecond);
         assertThat(permitsIn.apply(15)).isZero();
 
         pods.database.unlock(ArchiveTable.NAME);
