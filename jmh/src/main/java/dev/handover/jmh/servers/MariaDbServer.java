@@ -17,8 +17,8 @@ public final class MariaDbServer implements Server {
             set -e
             own=(--no-defaults --datadir="$PWD/mariadb" --tmpdir="$PWD" --user="$(id -un)")
             mariadb-install-db "${own[@]}" --skip-test-db
-            for sql in "CREATE DATABASE test" "FLUSH PRIVILEGES" "CREATE USER test@'$0'" "GRANT ALL ON test.* TO test@'$0'"
-            do echo "$sql;"; done > users.sql
+            printf '%s;\\n' "CREATE DATABASE test" "FLUSH PRIVILEGES" "CREATE USER test@'$0'" \\
+                "GRANT ALL ON test.* TO test@'$0'" > users.sql
             PATH=$PATH:/usr/sbin exec mariadbd "${own[@]}" --bind-address="$0" --port="$1" --socket=socket \\
                 --init-file="$PWD/users.sql" --skip-name-resolve --max-connections=400
             """;
