@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -86,10 +87,23 @@ final class TableStore implements Store {
         String sql = either(
                 "INSERT INTO locks VALUES (?) ON CONFLICT DO NOTHING RETURNING name",
                 "INSERT IGNORE INTO locks VALUES (?) RETURNING name");
-        while (execute(sql, name) == null) {
+        while (executeDespiteDeadlocks(sql, name) == null) {
             Thread.sleep(1);
         }
-        execute("DELETE FROM locks WHERE name = ?", name);
+        executeDespiteDeadlocks("DELETE FROM locks WHERE name = ?", name);
+    }
+
+    /** In MariaDB, inserts that wait for a deleted row can deadlock. The statement is then rolled back. */
+    private @Nullable String executeDespiteDeadlocks(String sql, String name) {
+        while (true) {
+            try {
+                return execute(sql, name);
+            } catch (IllegalStateException e) {
+                if (!(e.getCause() instanceof SQLTransactionRollbackException)) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /** Returns the first value of the result; null if there is none. The driver caches the prepared statements. */
