@@ -37,7 +37,11 @@ class DefaultArchiveTest {
     private final List<Node> nodes = new ArrayList<>();
     private int started;
 
-    private record Node(SimulatedProcess process, HaNode node, ReplicatedLog log) {}
+    private record Node(SimulatedProcess process, HaNode node, ReplicatedLog log) {
+        boolean uploads() {
+            return node.archiveStatus(GROUP).orElseThrow().uploads();
+        }
+    }
 
     private static final class Stateless implements StateMachine {
         @Override
@@ -111,7 +115,11 @@ class DefaultArchiveTest {
         start(3);
         for (int round = 0; round < 20; round++) {
             start(1);
-            Node old = nodes.remove(simulator.world().random().nextInt(3));
+            Node old = round % 3 == 1
+                    ? nodes.stream().filter(Node::uploads).findFirst().orElseThrow()
+                    : nodes.get(simulator.world().random().nextInt(3));
+            boolean hasUploaded = old.uploads();
+            nodes.remove(old);
             if (round % 2 == 0) {
                 old.node.close();
             }
@@ -119,7 +127,9 @@ class DefaultArchiveTest {
             writeFor(5);
 
             assertComplete();
-            assertThat(database.rowNames(ArchiveTable.NAME, "shop")).hasSizeLessThan(30);
+            if (hasUploaded) { // the next uploader merges at once; one that stays does so after 64 objects
+                assertThat(database.rowNames(ArchiveTable.NAME, "shop")).hasSizeLessThan(30);
+            }
         }
     }
 
