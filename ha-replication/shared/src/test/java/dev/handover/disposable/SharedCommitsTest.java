@@ -152,19 +152,19 @@ class SharedCommitsTest {
         }
     }
 
-    /** The large value keeps both connections busy, so a write can take one commit more. */
+    /** A state that grew would make each group announce its room, in a command that later ones do not overtake. */
     @Test
     void shouldWriteBesideALargeValueAndItsUpload() {
         List<SharedState> groups = new ArrayList<>();
         Pod pod = startWithSlowCommits(groups);
         CompletableFuture<Boolean> large = pod.begin(() -> {
             for (int i = 0; i < 10; i++) {
-                pod.shared.map("m").put("k" + i, "v".repeat(900_000));
+                pod.shared.map("m").put("k", String.valueOf(i).repeat(900_000));
             }
             return true;
         });
 
-        assertThat(count(pod, groups)).isLessThan(COMMIT.multipliedBy(3).plusMillis(5));
+        assertThat(count(pod, groups)).isLessThan(COMMIT.multipliedBy(2).plusMillis(5));
         assertThat(pods.simulator.world().join(large)).isTrue();
     }
 
