@@ -107,6 +107,7 @@ class WantedVersionTest {
         assertThat(status("g1").wayBack().obstacle()).contains("no instance of blue blue-1@1", "start one");
         with(builder -> builder.buildId("2"));
         service.start("b2");
+        pass(1);
         assertThat(status("g1").wayBack().obstacle()).contains("b2 runs blue-1@2 instead");
     }
 
