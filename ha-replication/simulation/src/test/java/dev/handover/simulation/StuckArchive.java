@@ -44,11 +44,14 @@ final class StuckArchive implements Procedure {
         world.counts.add("the archive is stuck");
         stuck(true);
         world.sleep(bound.toMillis() + 3000);
-        if (world.random.nextInt(4) > 0) {
+        // Only in these worlds can a newcomer gain time with entries from the log, and only a kill shows it.
+        boolean catchesUpByLog =
+                world.platform.writing == Platform.Writing.FROM_MEMORY && !world.plan.frequentSnapshots();
+        if (world.random.nextInt(4) > 0 || catchesUpByLog) {
             replaceAll();
         }
         world.sleep(10_000);
-        if (world.random.nextInt(3) == 0) {
+        if (world.random.nextInt(3) == 0 && !catchesUpByLog) {
             stuck(false);
             world.awaitService(World.RECONNECTION, "the archive has returned");
         } else {
