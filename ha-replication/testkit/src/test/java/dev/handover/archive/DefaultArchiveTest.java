@@ -115,21 +115,19 @@ class DefaultArchiveTest {
         start(3);
         for (int round = 0; round < 20; round++) {
             start(1);
-            Node old = round % 3 == 1
+            // The next uploader merges at once. One that stays does so only after 64 objects.
+            Node old = round % 2 == 1
                     ? nodes.stream().filter(Node::uploads).findFirst().orElseThrow()
                     : nodes.get(simulator.world().random().nextInt(3));
-            boolean hasUploaded = old.uploads();
             nodes.remove(old);
-            if (round % 2 == 0) {
+            if (round % 4 < 2) {
                 old.node.close();
             }
             old.process.kill();
             writeFor(5);
 
             assertComplete();
-            if (hasUploaded) { // the next uploader merges at once; one that stays does so after 64 objects
-                assertThat(database.rowNames(ArchiveTable.NAME, "shop")).hasSizeLessThan(30);
-            }
+            assertThat(database.rowNames(ArchiveTable.NAME, "shop")).hasSizeLessThan(30);
         }
     }
 
