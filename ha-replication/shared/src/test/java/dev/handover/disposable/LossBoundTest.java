@@ -119,6 +119,7 @@ class LossBoundTest {
         pods.pass(3);
 
         assertThatThrownBy(() -> next.put("k", "refused")).hasCauseInstanceOf(OverloadedException.class);
+        assertArchivesWhatItHasTakenOver(next, "at 27");
     }
 
     /** A busy instance handles several messages in one turn, and so becomes a standby with its first batch. */
@@ -142,6 +143,17 @@ class LossBoundTest {
         pods.pass(5);
 
         assertThatThrownBy(() -> next.put("k", "refused")).hasCauseInstanceOf(OverloadedException.class);
+        assertArchivesWhatItHasTakenOver(next, "at 25");
+    }
+
+    private void assertArchivesWhatItHasTakenOver(Pod next, String lastValue) {
+        pods.database.unlock(ArchiveTable.NAME);
+        pods.pass(4);
+        next.put("later", "accepted");
+        pods.killAll();
+
+        assertThat(pods.awaitServing(pods.begin(), Duration.ofSeconds(50)).get("k"))
+                .isEqualTo(lastValue);
     }
 
     @Test

@@ -152,20 +152,29 @@ class SharedCommitsTest {
         }
     }
 
-    /** A state that grew would make each group announce its room, in a command that later ones do not overtake. */
     @Test
     void shouldWriteBesideALargeValueAndItsUpload() {
+        assertThat(countBesideLargeValues(1)).isLessThan(COMMIT.multipliedBy(2).plusMillis(5));
+    }
+
+    /** Each group announces its room in a command of its own, which takes two commits and is not overtaken. */
+    @Test
+    void shouldWaitForOneCommandAtMostBesideAStateThatGrows() {
+        assertThat(countBesideLargeValues(10)).isLessThan(COMMIT.multipliedBy(4).plusMillis(5));
+    }
+
+    private Duration countBesideLargeValues(int keys) {
         List<SharedState> groups = new ArrayList<>();
         Pod pod = startWithSlowCommits(groups);
         CompletableFuture<Boolean> large = pod.begin(() -> {
             for (int i = 0; i < 10; i++) {
-                pod.shared.map("m").put("k", String.valueOf(i).repeat(900_000));
+                pod.shared.map("m").put("k" + i % keys, String.valueOf(i).repeat(900_000));
             }
             return true;
         });
-
-        assertThat(count(pod, groups)).isLessThan(COMMIT.multipliedBy(2).plusMillis(5));
+        Duration slowest = count(pod, groups);
         assertThat(pods.simulator.world().join(large)).isTrue();
+        return slowest;
     }
 
     @Test
