@@ -13,10 +13,12 @@ import dev.handover.replication.register.internal.RecordRegisters;
 import dev.handover.replication.register.internal.RegisterChange.Decision;
 import dev.handover.replication.register.internal.RegisterRecords;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -52,8 +54,11 @@ final class AnnouncedKeys {
 
     private final Environment environment;
     private final ConfigurationStore store;
-    /** The owner of each key, the least recently used first. Guarded by itself. */
-    private final Map<String, NodeId> known = new LinkedHashMap<>(16, 0.75f, true);
+    /**
+     * The names under which each key was announced, the least recently used key first. A node that has met a rival has
+     * two: its own and that of tools. Guarded by itself.
+     */
+    private final Map<String, Set<NodeId>> known = new LinkedHashMap<>(16, 0.75f, true);
 
     private final Queue<Question> questions = new ConcurrentLinkedQueue<>();
 
@@ -86,7 +91,7 @@ final class AnnouncedKeys {
 
     private void learn(NodeId owner, String fingerprint) {
         synchronized (known) {
-            known.put(fingerprint, owner);
+            known.computeIfAbsent(fingerprint, any -> new HashSet<>()).add(owner);
             if (known.size() > MAX_KNOWN) {
                 known.remove(known.keySet().iterator().next());
             }
@@ -98,11 +103,10 @@ final class AnnouncedKeys {
         }
     }
 
-    /** Returns the process that has announced the key, as far as that is known. */
-    @Nullable
-    NodeId ownerOf(String fingerprint) {
+    /** Returns the names under which the key was announced, as far as they are known. */
+    Set<NodeId> ownersOf(String fingerprint) {
         synchronized (known) {
-            return known.get(fingerprint);
+            return Set.copyOf(known.getOrDefault(fingerprint, Set.of()));
         }
     }
 
@@ -111,7 +115,7 @@ final class AnnouncedKeys {
         Question question = new Question(node.isTool() ? ANY_TOOL : node, fingerprint, new CompletableFuture<>());
         questions.add(question); // before the look, so that no announcement is missed
         question.answer.thenRun(() -> questions.remove(question));
-        boolean isKnown = question.owner.equals(ownerOf(fingerprint));
+        boolean isKnown = ownersOf(fingerprint).contains(question.owner);
         if (isKnown || questions.size() > MAX_QUESTIONS) {
             question.answer.complete(isKnown);
             return question.answer;

@@ -138,18 +138,18 @@ public final class NodeTrust implements PeerTrust {
 
     @Override
     public boolean knows(String key) {
-        return keys.ownerOf(key) != null;
+        return !keys.ownersOf(key).isEmpty();
     }
 
     @Override
     public CompletableFuture<Boolean> isAnnounced(NodeId node, String key) {
-        if (node.equals(self) && rivalsProveAccess && !self.equals(keys.ownerOf(key))) {
+        if (node.equals(self) && rivalsProveAccess && !keys.ownersOf(key).contains(self)) {
             return keys.await(AnnouncedKeys.ANY_TOOL, key);
         }
         // A second process with this id is not announced while the first one runs, so there is nothing to wait for.
         return announcesKeys() && !node.equals(self) && !otherSite.contains(node)
                 ? keys.await(node, key)
-                : CompletableFuture.completedFuture(node.equals(keys.ownerOf(key)));
+                : CompletableFuture.completedFuture(keys.ownersOf(key).contains(node));
     }
 
     /** Stops its timer. The known keys stay trusted until the transport is closed. */
