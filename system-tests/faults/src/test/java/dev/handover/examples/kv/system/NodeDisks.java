@@ -25,7 +25,6 @@ final class NodeDisks implements AutoCloseable {
     /** What the file system itself may need for a large file, and what others may write while it is made. */
     private static final long UNCERTAIN_BYTES = 4 << 20;
 
-    private static final int MAX_ATTEMPTS = 10;
     private static final String NO_SPACE = "No space left";
     private static final String FILLER = "filler";
 
@@ -102,12 +101,15 @@ final class NodeDisks implements AutoCloseable {
         Path place = directory.resolve(node);
         Path filler = place.resolve(FILLER);
         String refused;
-        int attempts = 0;
-        while ((refused = allocate(filler, usable(place) - leftBytes - UNCERTAIN_BYTES)) != null) {
-            if (++attempts == MAX_ATTEMPTS || !refused.contains(NO_SPACE)) {
+        long margin = UNCERTAIN_BYTES;
+        while ((refused = allocate(filler, usable(place) - leftBytes - margin)) != null) {
+            if (!refused.contains(NO_SPACE)) {
                 throw new IOException(refused);
             }
-            free(node); // what there was before another file grew, such as a journal that is being made
+            // Another file, such as a new journal, grew by more than the margin, and could do so each time.
+            // The loop ends at the latest when the margin is the whole disk, because then nothing is allocated.
+            free(node);
+            margin *= 2;
         }
         byte[] block = new byte[16 << 10];
         try (OutputStream out = Files.newOutputStream(filler, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
